@@ -100,7 +100,7 @@ public final class CliScenario {
         assertEquals(tree.get("id"), JsonTree.object(kept.out()).get("id"));
 
         var list = run("topic", "list").exits(ExitCode.OK);
-        assertTrue(list.lines().stream().anyMatch(line -> line.matches(name + " +3 +\\d+")), list.out());
+        assertTrue(list.lines().stream().anyMatch(line -> line.matches(name + " +3 +\\d+( +-)?")), list.out());
         var listed = JsonTree.objects(
                 JsonTree.object(
                         run("topic", "list", "--json").exits(ExitCode.OK).out()),
