@@ -5,6 +5,7 @@ import io.millrace.coordinator.group.ClusterView;
 import io.millrace.coordinator.group.GroupCommand.MetadataChanged;
 import io.millrace.coordinator.txn.TransactionMetadata.Times;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ImageDelta;
 import io.millrace.metadata.image.Node;
@@ -39,6 +40,7 @@ record ImageClusterView(ClusterImage image) implements ClusterView {
         }
         delta.createdViews().forEach(view -> topics.add(view.name()));
         delta.deletedViews().forEach(view -> topics.add(view.name()));
+        if (delta.levelChanged()) image.views().forEach(view -> topics.add(view.name()));
         boolean hasGroupSettings =
                 delta.configs().stream().anyMatch(resource -> resource.kind() == ConfigResource.Kind.GROUP);
         if (topics.isEmpty() && !hasGroupSettings) return Optional.empty();
@@ -76,6 +78,11 @@ record ImageClusterView(ClusterImage image) implements ClusterView {
         return image.readableTopics().stream()
                 .map(io.millrace.metadata.image.Topic::name)
                 .toList();
+    }
+
+    @Override
+    public boolean allowsSharedViews() {
+        return image.level().includes(ClusterLevel.SHARED_VIEWS);
     }
 
     private Topic toTopic(io.millrace.metadata.image.Topic topic) {

@@ -37,14 +37,18 @@ final class InMemoryGroupCoordinator implements GroupCommandRouter {
         run(new GroupCommand.Loaded(new ImageClusterView(image)));
     }
 
+    /// The cluster metadata has changed.
+    void onMetadataUpdate(ClusterImage before, ClusterImage image) {
+        ImageClusterView.metadataChanged(image, image.deltaSince(before)).ifPresent(this::runAll);
+    }
+
     @Override
     public Promise<GroupResponse> submit(Shard caller, String group, LongFunction<GroupCommand> commandFor) {
         if (refusal != Errors.NONE) return Promise.completed(new GroupResponse.Refused(refusal));
         var promise = new Promise<GroupResponse>();
         long token = nextToken++;
         open.put(token, promise);
-        due.add(commandFor.apply(token));
-        for (var command = due.poll(); command != null; command = due.poll()) run(command);
+        runAll(commandFor.apply(token));
         return promise;
     }
 
@@ -65,6 +69,11 @@ final class InMemoryGroupCoordinator implements GroupCommandRouter {
     @Override
     public Promise<List<GroupResponse>> submitToAll(Shard caller, LongFunction<GroupCommand> commandFor) {
         return submit(caller, "", commandFor).map(List::of);
+    }
+
+    /// Runs a command, and those that follow from it.
+    private void runAll(GroupCommand first) {
+        for (var command = first; command != null; command = due.poll()) run(command);
     }
 
     private void run(GroupCommand command) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
@@ -62,18 +63,16 @@ class ShareGroupHandlersTest {
 
     @Test
     void aMemberConsumesAViewWhenTheClusterIsUpgraded() {
-        var filter = assertInstanceOf(HeaderFilter.Result.Valid.class, HeaderFilter.parse("region = 'EU'"))
-                .filter();
-        var view = new ViewCreated(new TopicView("orders.eu", new Uuid(1, 2), TestRequests.ORDERS, filter));
-        var image = TestRequests.cluster().after(List.of(view), 2);
+        var image = TestRequests.cluster().after(List.of(level(ClusterLevel.CONFIRMED_PARTITIONS), view()), 2);
         shard.load(image);
         var request = joining().setSubscribedTopicNames(List.of("orders.eu"));
         var refused = heartbeat
                 .handle(TestRequests.of(1, TestRequests.shard(image)), request)
                 .value();
         assertEquals(Errors.INVALID_REQUEST.code(), refused.errorCode());
-        var upgrade = new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.NEWEST.number());
-        var context = TestRequests.of(1, TestRequests.shard(image.after(List.of(upgrade), 3)));
+        var upgraded = image.after(List.of(level(ClusterLevel.SHARED_VIEWS)), 3);
+        shard.onMetadataUpdate(image, upgraded);
+        var context = TestRequests.of(1, TestRequests.shard(upgraded));
         var joined = heartbeat.handle(context, request).value();
         var topic = joined.assignment().topicPartitions().getFirst();
         assertEquals(new Uuid(1, 2), topic.topicId());
@@ -84,6 +83,36 @@ class ShareGroupHandlersTest {
         var member = described.groups().getFirst().members().getFirst();
         assertEquals(
                 "orders.eu", member.assignment().topicPartitions().getFirst().topicName());
+    }
+
+    /// The member has subscribed before the view existed, so it was not refused.
+    @Test
+    void aNewViewIsNotAssignedBeforeTheClusterIsUpgraded() {
+        var image = TestRequests.cluster().after(List.of(level(ClusterLevel.CONFIRMED_PARTITIONS)), 2);
+        shard.onMetadataUpdate(TestRequests.cluster(), image);
+        var joined = send(heartbeat, 1, joining().setSubscribedTopicNames(List.of("orders.eu")));
+        var beat = joining().setSubscribedTopicNames(null).setMemberEpoch(joined.memberEpoch());
+        var withView = image.after(List.of(view()), 3);
+        shard.onMetadataUpdate(image, withView);
+        var waiting = send(heartbeat, 1, beat);
+        assertEquals(Errors.NONE.code(), waiting.errorCode());
+        assertNull(waiting.assignment());
+
+        shard.onMetadataUpdate(withView, withView.after(List.of(level(ClusterLevel.SHARED_VIEWS)), 4));
+        var assigned = send(heartbeat, 1, beat.setMemberEpoch(waiting.memberEpoch()));
+        assertEquals(
+                List.of(0, 1),
+                assigned.assignment().topicPartitions().getFirst().partitions());
+    }
+
+    private static MetadataRecord view() {
+        var filter = assertInstanceOf(HeaderFilter.Result.Valid.class, HeaderFilter.parse("region = 'EU'"))
+                .filter();
+        return new ViewCreated(new TopicView("orders.eu", new Uuid(1, 2), TestRequests.ORDERS, filter));
+    }
+
+    private static MetadataRecord level(ClusterLevel level) {
+        return new FeatureLevelSet(ClusterLevel.FEATURE, level.number());
     }
 
     @Test

@@ -9,6 +9,8 @@ import io.millrace.broker.TestRequests;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.coordinator.share.SharePartition;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.PartitionId;
@@ -133,6 +135,8 @@ class ShareGroupOffsetsHandlersTest {
         image = image.after(List.of(view), 2);
         shard.load(image);
         topic = "orders.eu";
+        assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), alter(1, 40), "before the cluster is upgraded");
+        image = image.after(List.of(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.SHARED_VIEWS.number())), 3);
         assertEquals(Errors.NONE.code(), alter(1, 40));
         assertEquals(Map.of(new SharePartition("g", VIEW, 1), 40L), states.starts);
         var described = describe(null).get(1);

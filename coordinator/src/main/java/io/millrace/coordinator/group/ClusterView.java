@@ -58,6 +58,11 @@ public interface ClusterView {
     /// The topics that consumers may subscribe to, in no particular order.
     Collection<String> topicNames();
 
+    /// Whether share groups may consume views. They may not while nodes of an older release can be in the cluster.
+    default boolean allowsSharedViews() {
+        return true;
+    }
+
     /// The dynamic configuration of one consumer group (`consumer.*`).
     Times times(String group);
 

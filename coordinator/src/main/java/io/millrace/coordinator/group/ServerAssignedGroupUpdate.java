@@ -120,11 +120,16 @@ abstract sealed class ServerAssignedGroupUpdate<M extends GroupMember> permits C
         return adjustedCounts(group.subscriberCounts(), GroupMember::topics).keySet();
     }
 
+    /// The topic with this name; null if there is none that the group can consume.
+    ClusterView.@Nullable Topic topic(String name) {
+        return cluster().topic(name);
+    }
+
     /// The ids of the existing topics that a member subscribes to.
     Set<Uuid> subscribedIds(M member) {
         var ids = new TreeSet<Uuid>();
         for (var name : subscribedTopics(member)) {
-            var topic = cluster().topic(name);
+            var topic = topic(name);
             if (topic != null) ids.add(topic.id());
         }
         return ids;
@@ -215,7 +220,7 @@ abstract sealed class ServerAssignedGroupUpdate<M extends GroupMember> permits C
     long topicsHash() {
         long hash = 0;
         for (var name : subscribedTopics()) {
-            var topic = cluster().topic(name);
+            var topic = topic(name);
             if (topic != null) hash += TopicMetadataHash.of(topic);
         }
         return hash;

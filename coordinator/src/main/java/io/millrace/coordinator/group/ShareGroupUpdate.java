@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// The pending changes of one decision to a [ShareGroup].
 final class ShareGroupUpdate extends ServerAssignedGroupUpdate<ShareGroupMember> {
@@ -61,6 +62,12 @@ final class ShareGroupUpdate extends ServerAssignedGroupUpdate<ShareGroupMember>
                 null, member.metadata().rack(), topics, target(member.id()).filterTopics(topics));
     }
 
+    @Override
+    ClusterView.@Nullable Topic topic(String name) {
+        var topic = super.topic(name);
+        return topic != null && topic.isView() && !cluster().allowsSharedViews() ? null : topic;
+    }
+
     StatePartitions statePartitions() {
         return statePartitions;
     }
@@ -70,7 +77,7 @@ final class ShareGroupUpdate extends ServerAssignedGroupUpdate<ShareGroupMember>
     void subscribe(ShareGroupMember member) {
         var begun = new TreeMap<Uuid, Set<Integer>>();
         for (var name : member.topics()) {
-            var topic = cluster().topic(name);
+            var topic = topic(name);
             if (topic == null || group.isSubscribedTo(name)) continue;
             if (!statePartitions.topics().containsKey(topic.id())) begun.put(topic.id(), topic.partitions());
         }
@@ -91,7 +98,7 @@ final class ShareGroupUpdate extends ServerAssignedGroupUpdate<ShareGroupMember>
         var existing = new TreeMap<Uuid, Set<Integer>>();
         var newViews = new TreeMap<Uuid, Set<Integer>>();
         for (var name : subscribedTopics()) {
-            var topic = cluster().topic(name);
+            var topic = topic(name);
             if (topic == null) continue;
             boolean isNewView = topic.isView() && !statePartitions.topics().containsKey(topic.id());
             (isNewView ? newViews : existing).put(topic.id(), topic.partitions());

@@ -5,7 +5,8 @@ package io.millrace.metadata.image;
 ///
 /// The image has it as the feature [#FEATURE]. A cluster without this feature is at [#INITIAL].
 ///
-/// Use it as in `image.level().includes(ClusterLevel.REASSIGNMENT)`.
+/// Use it as in `image.level().includes(ClusterLevel.REASSIGNMENT)`. What a released level allows never grows:
+/// every further change needs a new level.
 public enum ClusterLevel {
 
     /// What release 0.1 reads.
@@ -38,7 +39,10 @@ public enum ClusterLevel {
 
     /// Nodes confirm new partitions before they acknowledge anything, see [PartitionState#isUnconfirmed]. The new
     /// partitions of older releases may have records at once, so they stay where they are.
-    CONFIRMED_PARTITIONS(9);
+    CONFIRMED_PARTITIONS(9),
+
+    /// Share groups can consume views. Coordinators of older releases would delete their progress.
+    SHARED_VIEWS(10);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -54,14 +58,11 @@ public enum ClusterLevel {
     /// Followers on full disks leave the ISR. Those of older releases would return to it at once.
     public static final ClusterLevel ISR_WITHOUT_FULL_DISKS = CONFIRMED_PARTITIONS;
 
-    /// Share groups can consume views. Coordinators of older releases would delete their progress.
-    public static final ClusterLevel SHARED_VIEWS = CONFIRMED_PARTITIONS;
-
     /// The name of the feature in [ClusterProperties#features()].
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = CONFIRMED_PARTITIONS;
+    public static final ClusterLevel NEWEST = SHARED_VIEWS;
 
     private final short number;
 

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 /// @param deletedViews deleted views, also those that were deleted with their source
 /// @param configs      resources whose settings changed, except deleted topics
 /// @param nodesChanged whether any node was added, removed or changed
+/// @param levelChanged whether the feature level of the cluster was raised
 public record ImageDelta(
         List<Topic> created,
         List<ChangedTopic> changed,
@@ -26,7 +27,8 @@ public record ImageDelta(
         List<TopicView> createdViews,
         List<TopicView> deletedViews,
         Collection<ConfigResource> configs,
-        boolean nodesChanged) {
+        boolean nodesChanged,
+        boolean levelChanged) {
 
     /// @param partitions numbers of the new or changed partitions, in ascending order
     public record ChangedTopic(Topic before, Topic now, List<Integer> partitions) {}
@@ -53,7 +55,8 @@ public record ImageDelta(
                 missingViews(later, earlier),
                 missingViews(earlier, later),
                 configs(earlier, later),
-                !earlier.nodeMap().equals(later.nodeMap()));
+                !earlier.nodeMap().equals(later.nodeMap()),
+                earlier.level() != later.level());
     }
 
     /// The views of `image` that `other` does not have.

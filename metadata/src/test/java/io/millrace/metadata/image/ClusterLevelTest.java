@@ -30,6 +30,7 @@ class ClusterLevelTest {
         assertEquals(7, ClusterLevel.VIEWS.number());
         assertEquals(8, ClusterLevel.DELAYED_RECORDS.number());
         assertEquals(9, ClusterLevel.CONFIRMED_PARTITIONS.number());
+        assertEquals(10, ClusterLevel.SHARED_VIEWS.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 
