@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// at the end, a control record follows that has the offset of the last one. Consumers do not return control
 /// records, but continue after them; some of them get stuck after a batch without records.
 ///
-/// A batch that is too large when it is decompressed is left out too: its records cannot be selected, and those who
-/// may read the view may not see all of them.
+/// A batch that is too large when it is decompressed, or whose records are malformed, is left out too: its records
+/// cannot be selected, and those who may read the view may not see all of them.
 ///
 /// Belongs to one thread at a time: the partition's loop, a file thread during [#scan], and at the end the loop of
 /// the connection.
@@ -54,8 +54,7 @@ public final class FilteredRead {
     private long lastTimestampMs = -1;
     private boolean isFull;
 
-    /// The last batch that was left out because it is too large; -1 if there was none.
-    private long tooLargeOffset = -1;
+    private @Nullable UnreadableBatch lastUnreadable;
 
     /// One past the last offset in the output; the requested offset while there is no output.
     private long outputEnd;
@@ -104,6 +103,9 @@ public final class FilteredRead {
     /// @param atLeastOneBatch the first batch may be larger
     public record Limit(int maxBytes, boolean atLeastOneBatch) {}
 
+    /// A batch that is left out because its records cannot be read.
+    record UnreadableBatch(long baseOffset, String reason) {}
+
     /// Where the next step has to read.
     public long nextOffset() {
         return nextOffset;
@@ -143,9 +145,10 @@ public final class FilteredRead {
         releaseFile();
     }
 
-    /// The last batch that was left out because it is too large when it is decompressed; -1 if there was none.
-    long tooLargeOffset() {
-        return tooLargeOffset;
+    /// Null if the records of all batches could be read.
+    @Nullable
+    UnreadableBatch lastUnreadable() {
+        return lastUnreadable;
     }
 
     public HeaderFilter filter() {
@@ -233,8 +236,9 @@ public final class FilteredRead {
         }
     }
 
-    /// Nothing of a batch that is too large. An error would stop consumers there for ever, although they can read
-    /// the topic itself.
+    /// Nothing of a batch that is too large, or that its producer has sent malformed. An error would stop consumers
+    /// there for ever, and members of share groups cannot seek. What the disk has corrupted is an error: another
+    /// replica may have it intact.
     private Selection select(RecordBatch batch, RecordScanner scanner, RecordSelector selector, int maxBytes)
             throws IOException, MalformedRecords {
         try {
@@ -242,9 +246,18 @@ public final class FilteredRead {
                 throw new IOException("the codec of the batch cannot be loaded");
             return selector.finish(batch);
         } catch (RecordsTooLarge _) {
-            tooLargeOffset = batch.baseOffset();
-            return Selection.Whole.NONE;
+            return leaveOut(
+                    batch,
+                    "it decompresses to more than %d bytes (max.decompressed.message.bytes)".formatted(maxBytes));
+        } catch (MalformedRecords e) {
+            if (batch.computeCrc() != batch.crc()) throw e;
+            return leaveOut(batch, "its producer has sent malformed records (%s)".formatted(e.getMessage()));
         }
+    }
+
+    private Selection leaveOut(RecordBatch batch, String reason) {
+        lastUnreadable = new UnreadableBatch(batch.baseOffset(), reason);
+        return Selection.Whole.NONE;
     }
 
     private void beginSlice(int sizeBytes) {

@@ -40,9 +40,9 @@ public final class PartitionReader {
     private final Log log;
     private final CorruptionDetector corruptionDetector;
 
-    /// The last batch that was reported as too large for views, so that each is reported once. The file threads
+    /// The last batch that was reported as unreadable for views, so that each is reported once. The file threads
     /// share it.
-    private final AtomicLong reportedTooLarge = new AtomicLong(-1);
+    private final AtomicLong reportedUnreadable = new AtomicLong(-1);
 
     PartitionReader(Partition partition, Log log, CorruptionDetector corruptionDetector) {
         this.partition = partition;
@@ -135,19 +135,20 @@ public final class PartitionReader {
         int maxDecompressedBytes = partition.config().maxDecompressedBytes();
         return () -> {
             var result = read.scan(slice, limit, scanners, maxDecompressedBytes);
-            reportTooLarge(read.tooLargeOffset(), maxDecompressedBytes);
+            var unreadable = read.lastUnreadable();
+            if (unreadable != null) report(unreadable);
             return result;
         };
     }
 
-    private void reportTooLarge(long offset, int maxBytes) {
-        if (reportedTooLarge.getAndAccumulate(offset, Math::max) >= offset) return;
+    private void report(FilteredRead.UnreadableBatch batch) {
+        long offset = batch.baseOffset();
+        if (reportedUnreadable.getAndAccumulate(offset, Math::max) >= offset) return;
         LOG.warn(
-                "partition {}: views do not show the batch at offset {}, because it decompresses to more than {} bytes "
-                        + "(max.decompressed.message.bytes)",
+                "partition {}: views do not show the batch at offset {}, because {}",
                 partition,
                 offset,
-                maxBytes);
+                batch.reason());
     }
 
     /// An empty result with the current offsets, for a fetch that ran out of time before the disk was read.

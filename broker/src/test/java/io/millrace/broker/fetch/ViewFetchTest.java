@@ -18,6 +18,7 @@ import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
+import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.AppendResult;
 import io.millrace.wire.ZeroCopyRecords;
 import java.io.IOException;
@@ -40,6 +41,7 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -137,15 +139,17 @@ class ViewFetchTest {
 
     private void append(CompressionType codec, SimpleRecord... records) {
         long first = fixture.orders(1).logEndOffset();
-        var bytes = MemoryRecords.withRecords(Compression.of(codec).build(), records)
-                .buffer();
-        var direct = ByteBuffer.allocateDirect(bytes.remaining()).put(bytes).flip();
-        var appended = fixture.orders(1).append(direct, (short) 1, () -> {});
-        fixture.runAll();
-        assertInstanceOf(AppendResult.Appended.class, appended.value(), () -> String.valueOf(appended.value()));
+        append(MemoryRecords.withRecords(Compression.of(codec).build(), records).buffer());
         for (int i = 0; i < records.length; i++) {
             if (isInEurope(records[i])) expected.add(first + i + " " + records[i].timestamp());
         }
+    }
+
+    private void append(ByteBuffer batch) {
+        var direct = ByteBuffer.allocateDirect(batch.remaining()).put(batch).flip();
+        var appended = fixture.orders(1).append(direct, (short) 1, () -> {});
+        fixture.runAll();
+        assertInstanceOf(AppendResult.Appended.class, appended.value(), () -> String.valueOf(appended.value()));
     }
 
     private static boolean isInEurope(SimpleRecord record) {
@@ -285,5 +289,26 @@ class ViewFetchTest {
         values.clear();
         assertEquals(5, read(0, values));
         assertEquals(expected, values);
+    }
+
+    /// Such a batch is only accepted if its records are not checked.
+    @Test
+    void aMalformedBatchIsLeftOut() throws IOException {
+        fixture.applyRecords(new ConfigSet(ConfigResource.topic("orders"), "record.validation", "header"));
+        fixture.runAll();
+        appendMalformed();
+        append(CompressionType.NONE, record("EU", 10));
+        var values = new ArrayList<String>();
+        assertEquals(2, read(0, values));
+        assertEquals(expected, values);
+    }
+
+    /// The length of its record is wrong, and its checksum is right.
+    private void appendMalformed() {
+        var bytes =
+                MemoryRecords.withRecords(Compression.NONE, record("EU", 10)).buffer();
+        bytes.put(RecordBatch.HEADER_BYTES, (byte) 2);
+        bytes.putInt(DefaultRecordBatch.CRC_OFFSET, new RecordBatch(bytes, 0).computeCrc());
+        append(bytes);
     }
 }
