@@ -48,13 +48,7 @@ final class SegmentSync {
 
     /// Syncs segments one after the other, because commits wait for the same disk.
     void syncOneByOne(Collection<Path> segments) throws IOException {
-        for (var segment : segments) {
-            try (var file = disk.openToRead(segment)) {
-                file.sync();
-            } catch (NoSuchFileException e) {
-                LOG.debug("{} was deleted before it was synced", segment, e);
-            }
-        }
+        for (var segment : segments) disk.syncFiles(List.of(segment));
     }
 
     /// Makes the names of new segments durable.

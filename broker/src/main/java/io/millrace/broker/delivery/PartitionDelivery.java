@@ -37,7 +37,6 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     private final DeliverySettingsCache settingsCache;
     private final DeliveryMetrics metrics;
     private final Runnable onIdle;
-    private final SliceReader slices;
     private final VisibleRecords visible;
 
     /// What the group consumes; null if that is the topic itself.
@@ -91,7 +90,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         this.settingsCache = loop.settings();
         this.metrics = loop.metrics();
         this.onIdle = onIdle;
-        this.slices = new SliceReader(shard, partition, this::settings, context);
+        var slices = new SliceReader(shard, partition, this::settings, context);
         this.view = shard.image().view(key.topicId()).orElse(null);
         this.visible = new VisibleRecords(shard, partition, slices, view == null ? null : view.filter(), context);
     }
@@ -216,7 +215,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     private void listenToPartition() {
         if (isListening || waiting.isEmpty()) return;
         isListening = true;
-        partition.addListener(slices.reader(), partitionListener);
+        partition.addListener(visible.reader(), partitionListener);
     }
 
     private void onPartitionChanged() {

@@ -7,6 +7,7 @@ import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.FilteredRead;
 import io.millrace.replica.Partition;
+import io.millrace.replica.ReadContext;
 import io.millrace.replica.Shard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -97,6 +98,11 @@ final class VisibleRecords {
         this.slices = slices;
         this.filter = filter;
         this.context = context;
+    }
+
+    /// How the records of the partition are read for the group.
+    ReadContext reader() {
+        return slices.reader();
     }
 
     RecordSize recordSize() {
