@@ -61,6 +61,7 @@ public final class EventLoop implements Loop {
     private @Nullable Thread runningThread;
 
     private long nowNs;
+    private int taskCount;
 
     /// @param clockNs   a monotonic clock, in nanoseconds
     /// @param ioDriver  the network I/O
@@ -78,7 +79,9 @@ public final class EventLoop implements Loop {
         runningThread = Thread.currentThread();
         try {
             nowNs = clockNs.getAsLong();
-            int processed = runTimers() + runQueuedTasks() + pollIo();
+            int processed = runTimers();
+            taskCount = runQueuedTasks();
+            processed += taskCount + pollIo();
             processed += runIterationEndTasks();
             flushIo();
             return processed;
@@ -169,6 +172,11 @@ public final class EventLoop implements Loop {
     /// The start of the current iteration, on the loop's clock.
     long nowNs() {
         return nowNs;
+    }
+
+    /// How many tasks of [#execute] the last iteration has run.
+    int taskCount() {
+        return taskCount;
     }
 
     private int runTimers() {

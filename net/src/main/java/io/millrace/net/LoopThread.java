@@ -17,6 +17,7 @@ final class LoopThread {
     private final SelectorDriver driver;
     private final Clock clock;
     private final Counter iterations;
+    private final Counter tasks;
     private final Thread thread;
     private volatile boolean stopping;
     private volatile long busyNs;
@@ -33,6 +34,7 @@ final class LoopThread {
         this.clock = clock;
         driver = new SelectorDriver(index, clock, shared);
         iterations = shared.metrics().iterationCounter(index);
+        tasks = shared.metrics().taskCounter(index);
         shared.metrics().registerUtilisationGauge(index, this::utilisationPercent);
         lastReadNs = clock.monotonicNs();
         meter = new IterationMeter(index, lastReadNs);
@@ -76,6 +78,7 @@ final class LoopThread {
                 loop.runOnce();
                 isBusy = false;
                 iterations.add(1);
+                if (loop.taskCount() > 0) tasks.add(loop.taskCount());
                 long nowNs = clock.monotonicNs();
                 busyNs += nowNs - loop.nowNs();
                 meter.onEnd(loop.nowNs(), nowNs, loop.longestActivity());

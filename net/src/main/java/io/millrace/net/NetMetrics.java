@@ -79,6 +79,14 @@ final class NetMetrics {
                 "millrace_loop_turns_total", "Iterations of the event loop.", "loop", Integer.toString(loop));
     }
 
+    Counter taskCounter(int loop) {
+        return metrics.counter(
+                "millrace_loop_tasks_total",
+                "Tasks from the queue of the event loop. Most come from other threads.",
+                "loop",
+                Integer.toString(loop));
+    }
+
     Counter failureCounter(int loop) {
         return metrics.counter(
                 "millrace_loop_failures_total",

@@ -255,6 +255,7 @@ class EventLoopGroupTest {
             assertEquals(100, server.received());
             assertEquals(100, server.metrics.value("millrace_net_sent_bytes_total"));
             assertTrue(server.metrics.value("millrace_loop_turns_total", "loop", "0") > 0);
+            assertTrue(server.metrics.value("millrace_loop_tasks_total", "loop", "0") > 0);
             long percent = server.metrics.value("millrace_loop_utilisation_percent", "loop", "0");
             assertTrue(percent >= 0 && percent <= 100);
             assertFalse(server.loops.get(0).inEventLoop());
