@@ -99,6 +99,7 @@ public final class ColdLookup {
     private final int positionBytes;
     private final LogDirContext logDir;
     private @Nullable PinnedFile file;
+    private boolean isSuspect;
     private boolean wasReadFromDisk;
     private UnevictedBytes.@Nullable Verified verified;
     private @Nullable PrefetchedRange result;
@@ -122,6 +123,11 @@ public final class ColdLookup {
         this.positionBytes = positionBytes;
         this.generation = generation;
         this.logDir = logDir;
+    }
+
+    /// Makes it verify its records even if they have stayed in the page cache. Call this before [#run].
+    void markSuspect() {
+        isSuspect = true;
     }
 
     /// How many bytes the lookup is expected to make available.
@@ -152,12 +158,15 @@ public final class ColdLookup {
 
     private PrefetchedRange prefetch(PinnedFile pinned) throws IOException {
         int from = positionBytes >= 0 ? positionBytes : find(pinned.file());
-        int readBytes = Math.min(search.view().limitBytes() - from, request.lengthBytes() + EXTRA_BYTES);
+        int limitBytes = search.view().limitBytes();
+        int readBytes = Math.min(limitBytes - from, request.lengthBytes() + EXTRA_BYTES);
+        if (isSuspect)
+            request.unevictedBytes().forget(from, from + Math.min(readBytes, request.lengthBytes()), limitBytes);
         boolean isCached = request.unevictedBytes().isInPageCache(pinned.file(), from, from + readBytes);
+        boolean isUnevicted = isCached && isUnevicted(pinned.file(), from, from + readBytes);
+        if (!isUnevicted) request.unevictedBytes().forgetEvicted(pinned.file(), from, from + readBytes, limitBytes);
         long nowNs = isCached ? logDir.clock().monotonicNs() : readIntoCache(pinned, from, readBytes);
-        int limit = isCached && isUnevicted(pinned.file(), from, from + readBytes)
-                ? from + readBytes
-                : verify(pinned.file(), from, nowNs);
+        int limit = isUnevicted ? from + readBytes : verify(pinned.file(), from, nowNs);
         if (limit == from) throw corruptBatch(pinned.file(), from);
         var marks = new Marks(request.spacingBytes());
         var cursor = BatchCursor.headers(pinned.file(), from, limit, segment.baseOffset());
@@ -195,7 +204,7 @@ public final class ColdLookup {
 
     /// The position of the first batch. The search reads headers, perhaps from the disk.
     private int find(DiskFile diskFile) throws IOException {
-        request.unevictedBytes().detectEvictions(diskFile, search.view().limitBytes());
+        request.unevictedBytes().forgetEvicted(diskFile, search.view().limitBytes());
         return search.find(diskFile, request.offset()).positionBytes();
     }
 
@@ -207,10 +216,9 @@ public final class ColdLookup {
 
     /// Returns where the intact batches end, of about the requested length.
     private int verify(DiskFile diskFile, int from, long nowNs) throws IOException {
-        request.unevictedBytes().detectEvictions(diskFile, search.view().limitBytes());
-        int evictions = request.unevictedBytes().evictions().get();
+        int misses = request.unevictedBytes().misses();
         int end = IntactBatches.end(search.view(), diskFile, from, request.lengthBytes(), request.offset());
-        verified = new UnevictedBytes.Verified(from, end, evictions, nowNs);
+        verified = new UnevictedBytes.Verified(from, end, misses, nowNs);
         return end;
     }
 

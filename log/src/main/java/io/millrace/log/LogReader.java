@@ -200,8 +200,9 @@ public final class LogReader {
         if (!isReadable || quarantine.contains(offset)) return Optional.empty();
         var segment = segments.segmentFor(offset);
         var request = new ReadRequest(offset, end, VERIFIED_BYTES, false);
-        segment.unevictedBytes().clear();
-        return Optional.of(newLookup(segment, request, segment.findRecent(offset), false));
+        var lookup = newLookup(segment, request, segment.findRecent(offset), false);
+        lookup.markSuspect();
+        return Optional.of(lookup);
     }
 
     /// The bytes that a read can return.
@@ -266,10 +267,14 @@ public final class LogReader {
             length = (int) Math.max(readBytes, prefetched - spacing);
         }
         var abortedTransactions = request.isReadCommitted() ? abortedTransactionLookup(segment, request) : null;
-        var unevictedBytes =
-                segment.unevictedBytes().snapshot(partitionDir.clock().monotonicNs());
         var lookupRequest = new ColdLookup.Request(
-                offset, request.endOffset(), length, spacing, unevictedBytes, abortedTransactions, needsHeaders);
+                offset,
+                request.endOffset(),
+                length,
+                spacing,
+                unevictedBytes(segment),
+                abortedTransactions,
+                needsHeaders);
         int position = -1;
         if (recentBatch != null) position = recentBatch.positionBytes();
         else if (previousRange != null && previousRange.isInSegment(segment))
@@ -387,8 +392,11 @@ public final class LogReader {
     /// A lookup of the timestamp of the batch that contains `offset`, which must be in the log.
     public BatchTimeLookup batchTime(long offset) {
         var segment = segments.segmentFor(offset);
-        segment.unevictedBytes().clear();
-        return new BatchTimeLookup(segments.view(segment, tail.unwrittenBytes()), offset);
+        return new BatchTimeLookup(segments.view(segment, tail.unwrittenBytes()), unevictedBytes(segment), offset);
+    }
+
+    private UnevictedBytes.Snapshot unevictedBytes(Segment segment) {
+        return segment.unevictedBytes().snapshot(partitionDir.clock().monotonicNs());
     }
 
     private long readableEnd(long endOffset) {

@@ -240,9 +240,8 @@ class ColdReadTest {
         assertThrows(IOException.class, () -> log.reader().onLookupDone(lookup));
     }
 
-    @Test
-    void recordsAreVerifiedWhenTheyHaveLeftThePageCache() throws IOException {
-        var isCached = new AtomicBoolean(true);
+    /// Makes `isCached` decide whether files are in the page cache.
+    private void simulatePageCache(AtomicBoolean isCached) {
         rig.seenDisk = new ForwardingDisk(rig.disk) {
             @Override
             public DiskFile openToRead(Path file) throws IOException {
@@ -254,6 +253,45 @@ class ColdReadTest {
                 };
             }
         };
+    }
+
+    /// The monitor of the lag looks up times, and consumers that read the same records again cause verifications.
+    @Test
+    void otherLookupsDoNotMakeAReaderVerifyEverythingAgain() throws IOException {
+        simulatePageCache(new AtomicBoolean(true));
+        var log = filledWithMore();
+        log.roll();
+        assertTrue(log.reader().batchTime(10).find().isPresent());
+        verifyAt(log, 10);
+        long before = rig.disk.bytesRead();
+        assertEquals(BATCHES, readOn(log, 512 << 10));
+        long read = rig.disk.bytesRead() - before;
+        assertTrue(read < 1.3 * log.sizeBytes(), read + " bytes were read; this test itself reads " + log.sizeBytes());
+    }
+
+    @Test
+    void aVerificationFindsCorruptionInThePageCache() throws IOException {
+        simulatePageCache(new AtomicBoolean(true));
+        var log = filledWithMore();
+        log.roll();
+        var bytes = rig.disk.bytes(rig.file(0, ".log")).clone();
+        bytes[10 * (bytes.length / BATCHES) + 500] ^= 1; // in the record at offset 10
+        rig.disk.replaceContent(rig.file(0, ".log"), bytes);
+        verifyAt(log, 5);
+        assertThrows(IOException.class, () -> readOn(log, 512 << 10));
+        assertThrows(IOException.class, () -> verifyAt(log, 10));
+    }
+
+    private static void verifyAt(Log log, long offset) throws IOException {
+        var lookup = log.reader().verification(offset).orElseThrow();
+        lookup.run();
+        log.reader().onLookupDone(lookup);
+    }
+
+    @Test
+    void recordsAreVerifiedWhenTheyHaveLeftThePageCache() throws IOException {
+        var isCached = new AtomicBoolean(true);
+        simulatePageCache(isCached);
         var log = filledWithMore();
         log.roll();
         long before = rig.disk.bytesRead();

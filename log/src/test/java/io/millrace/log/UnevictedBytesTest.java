@@ -10,23 +10,28 @@ import io.millrace.disk.TestClock;
 import io.millrace.log.UnevictedBytes.Verified;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// Which bytes a lookup need not verify again.
 class UnevictedBytesTest {
 
     private static final long INTERVAL_NS = UnevictedBytes.INTERVAL_NS;
+    private static final int BLOCK = UnevictedBytes.BLOCK_BYTES;
 
     private final UnevictedBytes bytes = new UnevictedBytes();
 
-    /// A file of which everything is in the page cache, or nothing.
-    private static DiskFile file(boolean isCached) throws IOException {
+    /// A file of which everything is in the page cache, except for the bytes at these positions.
+    private static DiskFile fileWithout(int... evicted) throws IOException {
         var disk = new MemoryDisk(new TestClock());
         disk.createDirectories(Path.of("/data"));
         return new ForwardingDisk.ForwardingFile(disk.openToAppend(Path.of("/data/some.log"))) {
             @Override
             public boolean isInPageCache(long positionBytes, long lengthBytes) {
-                return isCached;
+                return IntStream.of(evicted).noneMatch(at -> at >= positionBytes && at < positionBytes + lengthBytes);
             }
         };
     }
@@ -55,42 +60,75 @@ class UnevictedBytesTest {
     }
 
     @Test
-    void aMissingByteEndsAllKnowledge() throws IOException {
-        bytes.onAppend(1000, 0);
-        bytes.onVerified(new Verified(0, 1000, 0, 0));
-        var other = bytes.snapshot(1);
-        assertTrue(other.isInPageCache(file(true), 0, 100));
-        assertTrue(other.contains(0, 100));
+    void onlyTheBlocksWithEvictedBytesAreForgotten() throws IOException {
+        bytes.onVerified(new Verified(0, 8 * BLOCK, 0, 0));
+        bytes.onAppend(8 * BLOCK, 0);
+        var earlier = bytes.snapshot(1);
+        bytes.snapshot(1).forgetEvicted(fileWithout(), 16 * BLOCK);
+        assertTrue(earlier.contains(0, 16 * BLOCK));
 
-        assertFalse(bytes.snapshot(1).isInPageCache(file(false), 500, 600));
-        assertFalse(other.contains(0, 100), "for a lookup that has begun before");
-        assertFalse(contains(0, 100, 1));
-        assertFalse(contains(1000, 1100, 1));
-        bytes.onAppend(2000, 1);
-        assertTrue(contains(2000, 2100, 1), "appended since");
+        bytes.snapshot(1).forgetEvicted(fileWithout(2 * BLOCK + 5, 12 * BLOCK + 5), 16 * BLOCK);
+        for (var snapshot : List.of(earlier, bytes.snapshot(1))) {
+            assertTrue(snapshot.contains(0, 2 * BLOCK));
+            assertFalse(snapshot.contains(2 * BLOCK, 2 * BLOCK + 10), "verified");
+            assertTrue(snapshot.contains(3 * BLOCK, 12 * BLOCK));
+            assertFalse(snapshot.contains(12 * BLOCK, 12 * BLOCK + 10), "appended");
+            assertTrue(snapshot.contains(13 * BLOCK, 17 * BLOCK), "with what was appended since");
+        }
     }
 
-    /// A search reads from the disk, and with it comes what was missing.
+    /// However many there are, and whichever of them came back with the readahead of an earlier read.
     @Test
-    void aReadBeginsWithASearchForMissingBytes() throws IOException {
-        bytes.onVerified(new Verified(0, 1000, 0, 0));
-        bytes.snapshot(1).detectEvictions(file(true), 5000);
-        assertTrue(contains(0, 1000, 1));
-        bytes.snapshot(1).detectEvictions(file(false), 5000);
-        assertFalse(contains(0, 1000, 1));
-        bytes.onAppend(1000, 1);
-        bytes.snapshot(1).detectEvictions(file(false), 1000);
-        assertTrue(contains(1000, 1100, 1), "nothing was appended up to there");
-        bytes.snapshot(1).detectEvictions(file(false), 2000);
-        assertFalse(contains(1000, 1100, 1));
+    void noEvictedByteStaysKnown() throws IOException {
+        long seed = System.nanoTime();
+        var random = new Random(seed);
+        var evicted = new ArrayList<Integer>();
+        bytes.onAppend(0, 0);
+        for (int limit = 100 * BLOCK; limit < 1000 * BLOCK; limit += 100 * BLOCK) {
+            var missing = random.ints(random.nextInt(50), 0, limit).toArray();
+            IntStream.of(missing).forEach(evicted::add);
+            bytes.snapshot(1).forgetEvicted(fileWithout(missing), limit);
+            for (int at : evicted) assertFalse(contains(at, at + 1, 1), "position " + at + " with seed " + seed);
+        }
     }
 
     @Test
-    void whatWasVerifiedBeforeAnEvictionDoesNotCount() {
-        bytes.clear();
-        bytes.onVerified(new Verified(0, 100, 0, 0));
+    void whatRemainsAfterAnEvictionExpires() throws IOException {
+        bytes.onAppend(0, 0);
+        bytes.snapshot(1).forgetEvicted(fileWithout(0), 4 * BLOCK);
+        assertTrue(contains(BLOCK, 4 * BLOCK, INTERVAL_NS));
+        assertFalse(contains(BLOCK, 4 * BLOCK, INTERVAL_NS + 1));
+    }
+
+    @Test
+    void whatWasBeingVerifiedDuringAMissDoesNotCount() throws IOException {
+        var snapshot = bytes.snapshot(0);
+        int before = snapshot.misses();
+        assertFalse(bytes.snapshot(0).isInPageCache(fileWithout(550), 500, 600));
+        bytes.onVerified(new Verified(0, 100, before, 0));
         assertFalse(contains(0, 100, 0));
-        bytes.onVerified(new Verified(0, 100, 1, 0));
+        bytes.onVerified(new Verified(0, 100, snapshot.misses(), 0));
         assertTrue(contains(0, 100, 0));
+    }
+
+    @Test
+    void aLookupFromBeforeEverythingWasForgottenBringsNothingBack() throws IOException {
+        bytes.onAppend(0, 0);
+        var earlier = bytes.snapshot(0);
+        var verified = new Verified(0, 100, earlier.misses(), 0);
+        bytes.clear();
+        assertFalse(earlier.contains(0, 100));
+        bytes.onVerified(verified);
+        earlier.forgetEvicted(fileWithout(4 * BLOCK - 1), 4 * BLOCK);
+        assertFalse(contains(0, 100, 0));
+    }
+
+    @Test
+    void aReadCanBringBackBytesBeyondItsEnd() throws IOException {
+        int reach = 2 * BLOCK + UnevictedBytes.MAX_READAHEAD_BYTES;
+        bytes.onAppend(0, 0);
+        bytes.snapshot(1).forgetEvicted(fileWithout(reach - 1), BLOCK, 2 * BLOCK, 2 * reach);
+        assertFalse(contains(reach - 1, reach, 1));
+        assertTrue(contains(reach, 2 * reach, 1));
     }
 }
