@@ -19,17 +19,22 @@ final class RepeatedFetches {
     /// After a longer time, a fetch of the same offset is no repetition.
     private static final long MAX_GAP_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /// Consumers that read the same records again and again look the same as those that are stuck. So an offset whose
+    /// records were verified is reported again only after this time.
+    private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+
     /// A power of two.
     private static final int OFFSETS = 16;
 
     private final long[] offsets = new long[OFFSETS];
     private final long[] sinceNs = new long[OFFSETS];
     private final long[] lastNs = new long[OFFSETS];
+    private final long[] nextReportNs = new long[OFFSETS];
     private final int[] counts = new int[OFFSETS];
 
     /// An existing record is fetched.
     ///
-    /// @return whether to verify the records there; true at most once a second for each offset
+    /// @return whether to verify the records there; true after a second, then every ten seconds
     boolean isStuck(long offset, long nowNs) {
         int slot = (int) offset & (OFFSETS - 1);
         boolean isRecent = counts[slot] > 0 && nowNs - lastNs[slot] < MAX_GAP_NS;
@@ -37,12 +42,14 @@ final class RepeatedFetches {
             if (isRecent && lastNs[slot] - sinceNs[slot] >= MIN_REPETITION_NS) return false;
             offsets[slot] = offset;
             sinceNs[slot] = nowNs;
+            nextReportNs[slot] = nowNs + MIN_NS;
             counts[slot] = 0;
         }
         lastNs[slot] = nowNs;
-        counts[slot]++;
-        if (counts[slot] < MIN_FETCHES || nowNs - sinceNs[slot] < MIN_NS) return false;
-        counts[slot] = 0;
+        counts[slot] = Math.min(counts[slot] + 1, MIN_FETCHES);
+        if (counts[slot] < MIN_FETCHES || nowNs - nextReportNs[slot] < 0) return false;
+        nextReportNs[slot] = nowNs + REPORT_INTERVAL_NS;
+        sinceNs[slot] = nowNs; // another offset may take its place
         return true;
     }
 }

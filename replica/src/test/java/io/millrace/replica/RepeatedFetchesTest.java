@@ -1,8 +1,11 @@
 package io.millrace.replica;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -41,5 +44,12 @@ class RepeatedFetchesTest {
     @Test
     void readersThatFetchTheSameOffsetNowAndThenAreNotStuck() {
         for (int i = 0; i < 100; i++) assertFalse(fetches.isStuck(STUCK_OFFSET, ns(10_000L * i)));
+    }
+
+    @Test
+    void anOffsetIsReportedAgainOnlyAfterTenSeconds() {
+        var reportedMs = new ArrayList<Integer>();
+        for (int ms = 0; ms < 25_000; ms += 100) if (fetches.isStuck(STUCK_OFFSET, ns(ms))) reportedMs.add(ms);
+        assertEquals(List.of(1_000, 11_000, 21_000), reportedMs);
     }
 }
