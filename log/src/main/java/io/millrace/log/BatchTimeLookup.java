@@ -16,10 +16,10 @@ public final class BatchTimeLookup {
     private static final Logger LOG = LoggerFactory.getLogger(BatchTimeLookup.class);
 
     private final SegmentView segment;
-    private final UnevictedBytes.Snapshot unevictedBytes;
+    private final UnevictedBytes unevictedBytes;
     private final long offset;
 
-    BatchTimeLookup(SegmentView segment, UnevictedBytes.Snapshot unevictedBytes, long offset) {
+    BatchTimeLookup(SegmentView segment, UnevictedBytes unevictedBytes, long offset) {
         this.unevictedBytes = unevictedBytes;
         this.segment = segment;
         this.offset = offset;
@@ -29,7 +29,7 @@ public final class BatchTimeLookup {
     /// deleted.
     public OptionalLong find() throws IOException {
         try (var file = segment.open()) {
-            unevictedBytes.forgetEvicted(file, segment.limitBytes());
+            unevictedBytes.forgetEvicted(file);
             var cursor = segment.cursorAtOrBefore(file, offset);
             while (cursor.next()) {
                 var batch = cursor.header();

@@ -41,7 +41,6 @@ public final class ColdLookup {
     /// @param endOffset                batches after this offset are not read
     /// @param lengthBytes              how much to read into the page cache; at least one batch is read
     /// @param spacingBytes             distance between marked batches: up to a batch less, but at least one batch
-    /// @param unevictedBytes           need not be verified
     /// @param abortedTransactionLookup finds the aborted transactions in the range; null when the reader does not
     ///     need them
     /// @param needsHeaders             whether the reader will look at the header of each batch
@@ -50,7 +49,6 @@ public final class ColdLookup {
             long endOffset,
             int lengthBytes,
             int spacingBytes,
-            UnevictedBytes.Snapshot unevictedBytes,
             @Nullable AbortedTransactionLookup abortedTransactionLookup,
             boolean needsHeaders) {}
 
@@ -158,13 +156,13 @@ public final class ColdLookup {
 
     private PrefetchedRange prefetch(PinnedFile pinned) throws IOException {
         int from = positionBytes >= 0 ? positionBytes : find(pinned.file());
-        int limitBytes = search.view().limitBytes();
-        int readBytes = Math.min(limitBytes - from, request.lengthBytes() + EXTRA_BYTES);
-        if (isSuspect)
-            request.unevictedBytes().forget(from, from + Math.min(readBytes, request.lengthBytes()), limitBytes);
-        boolean isCached = request.unevictedBytes().isInPageCache(pinned.file(), from, from + readBytes);
+        int readBytes = Math.min(search.view().limitBytes() - from, request.lengthBytes() + EXTRA_BYTES);
+        var unevictedBytes = segment.unevictedBytes();
+        if (isSuspect) unevictedBytes.forget(from, from + Math.min(readBytes, request.lengthBytes()));
+        boolean isCached = pinned.file().isInPageCache(from, readBytes);
+        if (!isCached) unevictedBytes.forget(from, from + readBytes);
         boolean isUnevicted = isCached && isUnevicted(pinned.file(), from, from + readBytes);
-        if (!isUnevicted) request.unevictedBytes().forgetEvicted(pinned.file(), from, from + readBytes, limitBytes);
+        if (!isUnevicted) unevictedBytes.forgetEvicted(pinned.file(), from, from + readBytes);
         long nowNs = isCached ? logDir.clock().monotonicNs() : readIntoCache(pinned, from, readBytes);
         int limit = isUnevicted ? from + readBytes : verify(pinned.file(), from, nowNs);
         if (limit == from) throw corruptBatch(pinned.file(), from);
@@ -204,21 +202,21 @@ public final class ColdLookup {
 
     /// The position of the first batch. The search reads headers, perhaps from the disk.
     private int find(DiskFile diskFile) throws IOException {
-        request.unevictedBytes().forgetEvicted(diskFile, search.view().limitBytes());
+        segment.unevictedBytes().forgetEvicted(diskFile);
         return search.find(diskFile, request.offset()).positionBytes();
     }
 
     /// Whether bytes that are in the page cache are there as they were appended, and have a whole batch.
     private boolean isUnevicted(DiskFile diskFile, int from, int to) throws IOException {
-        return request.unevictedBytes().contains(from, to)
+        return segment.unevictedBytes().contains(from, to)
                 && BatchCursor.headers(diskFile, from, to, segment.baseOffset()).next();
     }
 
     /// Returns where the intact batches end, of about the requested length.
     private int verify(DiskFile diskFile, int from, long nowNs) throws IOException {
-        int misses = request.unevictedBytes().misses();
+        int invalidations = segment.unevictedBytes().invalidations();
         int end = IntactBatches.end(search.view(), diskFile, from, request.lengthBytes(), request.offset());
-        verified = new UnevictedBytes.Verified(from, end, misses, nowNs);
+        verified = new UnevictedBytes.Verified(from, end, invalidations, nowNs);
         return end;
     }
 

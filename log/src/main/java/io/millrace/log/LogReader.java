@@ -267,24 +267,21 @@ public final class LogReader {
             length = (int) Math.max(readBytes, prefetched - spacing);
         }
         var abortedTransactions = request.isReadCommitted() ? abortedTransactionLookup(segment, request) : null;
-        var lookupRequest = new ColdLookup.Request(
-                offset,
-                request.endOffset(),
-                length,
-                spacing,
-                unevictedBytes(segment),
-                abortedTransactions,
-                needsHeaders);
+        var lookupRequest =
+                new ColdLookup.Request(offset, request.endOffset(), length, spacing, abortedTransactions, needsHeaders);
         int position = -1;
         if (recentBatch != null) position = recentBatch.positionBytes();
         else if (previousRange != null && previousRange.isInSegment(segment))
             position = previousRange.endPositionBytes();
         else if (offset == segment.baseOffset()) position = 0;
         var file = openFileOf(segment);
+        var search = segments.search(segment, tail.unwrittenBytes());
+        segment.unevictedBytes()
+                .onLookup(search.view().limitBytes(), partitionDir.clock().monotonicNs());
         return new ColdLookup(
                 segment,
                 lookupRequest,
-                segments.search(segment, tail.unwrittenBytes()),
+                search,
                 file == null ? null : file.pin(),
                 position,
                 generation,
@@ -392,11 +389,10 @@ public final class LogReader {
     /// A lookup of the timestamp of the batch that contains `offset`, which must be in the log.
     public BatchTimeLookup batchTime(long offset) {
         var segment = segments.segmentFor(offset);
-        return new BatchTimeLookup(segments.view(segment, tail.unwrittenBytes()), unevictedBytes(segment), offset);
-    }
-
-    private UnevictedBytes.Snapshot unevictedBytes(Segment segment) {
-        return segment.unevictedBytes().snapshot(partitionDir.clock().monotonicNs());
+        var view = segments.view(segment, tail.unwrittenBytes());
+        segment.unevictedBytes()
+                .onLookup(view.limitBytes(), partitionDir.clock().monotonicNs());
+        return new BatchTimeLookup(view, segment.unevictedBytes(), offset);
     }
 
     private long readableEnd(long endOffset) {

@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.disk.DiskFile;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -10,15 +11,16 @@ import org.jspecify.annotations.Nullable;
 /// the same, so lookups need not verify them again.
 ///
 /// The system only tells what is in the page cache now. Evicted bytes can come back unnoticed, with the readahead of
-/// another read, and then be what a corrupt disk returned. So before a lookup reads from the disk, it has the known
-/// bytes forgotten that are missing and within its reach. Other processes may read the file too:
-/// therefore the knowledge also ends after some minutes.
+/// another read, and then be what a corrupt disk returned. So before a lookup reads from the disk, it forgets the known
+/// bytes that are missing within the distance of readahead. Other processes may read the file too: therefore the
+/// knowledge also expires.
 ///
-/// Belongs to the log's loop, which shares it with the file threads that use a [Snapshot]. Appends need no lock, and
-/// no thread calls the system while it has the lock.
+/// The log's loop shares it with the file threads that run lookups. Appends need no lock, and no thread calls the
+/// system while it has the lock.
 final class UnevictedBytes {
 
-    /// Verified bytes are verified again after this time, appended ones after one to four times as long.
+    /// Known bytes are verified again after this time at the latest. Appended bytes become known with the next lookup,
+    /// if that comes within one to three times as long.
     static final long INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     /// Up to this much is forgotten around an evicted page.
@@ -28,23 +30,26 @@ final class UnevictedBytes {
     /// the disk, which is usually between 128 KiB and 8 MiB.
     static final int MAX_READAHEAD_BYTES = 64 << 20;
 
-    /// If more ranges are known that do not touch, the oldest are forgotten.
+    /// The system reads whole pages, of up to this size, so also bytes before those that were requested.
+    private static final int MAX_PAGE_BYTES = 2 << 20;
+
+    /// Ranges that touch are merged if their ages differ by less than this. They expire with the older one.
+    private static final long MAX_AGE_DIFFERENCE_NS = INTERVAL_NS / 6;
+
+    /// If there are more ranges, those at the lowest positions are forgotten.
     private static final int MAX_RANGES = 64;
 
     /// Bytes that a lookup has verified.
     ///
-    /// @param misses [Snapshot#misses] before the first byte was read to verify it
-    record Verified(int fromBytes, int toBytes, int misses, long atNs) {}
+    /// @param invalidations [UnevictedBytes#invalidations] before the first byte was read to verify it
+    record Verified(int fromBytes, int toBytes, int invalidations, long atNs) {}
 
     /// @param atNs when the range, or its oldest part, became known
     private record Range(int fromBytes, int toBytes, long atNs) {
 
-        boolean contains(int from, int to) {
-            return fromBytes <= from && to <= toBytes;
-        }
-
-        boolean touches(Range other) {
-            return fromBytes <= other.toBytes && other.fromBytes <= toBytes;
+        boolean canMergeWith(Range other) {
+            boolean touches = fromBytes <= other.toBytes && other.fromBytes <= toBytes;
+            return touches && Math.abs(atNs - other.atNs) < MAX_AGE_DIFFERENCE_NS;
         }
 
         Range with(Range other) {
@@ -67,72 +72,87 @@ final class UnevictedBytes {
     /// Only used on the loop.
     private FreshBytes appended = new FreshBytes(INTERVAL_NS);
 
-    // Guarded by this object's lock:
+    /// Appended bytes before this position have been added to `ranges`. Only used on the loop.
+    private int addedEndBytes;
 
-    /// In the order in which they became known. No two of them touch.
+    /// The known bytes, ordered by position. They may overlap. Guarded by this object's lock.
     private List<Range> ranges = new ArrayList<>();
 
-    /// Appended bytes before this position are known only if they are in `ranges`, because some were evicted.
-    private int minAppendedBytes;
+    /// Guarded by this object's lock.
+    private int invalidations;
 
-    /// How often lookups have found bytes missing. What others were verifying meanwhile does not count: it may have
-    /// come from the disk again since.
-    private int misses;
-
-    /// How often everything was forgotten.
-    private int generation;
-
+    /// On the loop.
+    ///
     /// @param positionBytes where the appended bytes begin
     void onAppend(int positionBytes, long nowNs) {
         appended.onAppend(positionBytes, nowNs);
     }
 
-    /// Adds what a lookup has verified.
+    /// Call this on the loop whenever a lookup is created.
+    ///
+    /// @param limitBytes where the written bytes of the segment end
+    synchronized void onLookup(int limitBytes, long nowNs) {
+        ranges.removeIf(range -> nowNs - range.atNs() >= INTERVAL_NS);
+        var added = new Range(Math.max(addedEndBytes, appended.firstPositionBytes(nowNs)), limitBytes, nowNs);
+        if (!added.isEmpty()) add(added);
+        addedEndBytes = limitBytes;
+    }
+
+    /// Adds what a lookup has verified, unless anything was invalidated meanwhile: it may have come from the disk
+    /// again.
     synchronized void onVerified(@Nullable Verified verified) {
-        if (verified == null || verified.misses() != misses) return;
-        add(new Range(verified.fromBytes(), verified.toBytes(), verified.atNs()));
-        limitRanges();
+        if (verified != null && verified.invalidations() == invalidations)
+            add(new Range(verified.fromBytes(), verified.toBytes(), verified.atNs()));
     }
 
-    private void add(Range range) {
-        var merged = range;
-        for (var all = ranges.iterator(); all.hasNext(); ) {
-            var other = all.next();
-            if (!other.touches(merged)) continue;
-            merged = merged.with(other);
-            all.remove();
-        }
-        ranges.add(merged);
+    /// How often bytes were missing in the page cache, or were forgotten before they expired.
+    synchronized int invalidations() {
+        return invalidations;
     }
 
-    private void remove(Range removed) {
-        var remaining = new ArrayList<Range>(ranges.size() + 1);
+    /// Makes lookups verify everything again. On the loop.
+    synchronized void clear() {
+        appended = new FreshBytes(INTERVAL_NS);
+        addedEndBytes = 0;
+        ranges.clear();
+        invalidations++;
+    }
+
+    /// Whether a range that is in the page cache has been there since it was appended or verified.
+    synchronized boolean contains(int fromBytes, int toBytes) {
+        int knownEnd = fromBytes;
+        for (var range : ranges) if (range.fromBytes() <= knownEnd) knownEnd = Math.max(knownEnd, range.toBytes());
+        return knownEnd >= toBytes;
+    }
+
+    /// Makes lookups verify a range again.
+    synchronized void forget(int fromBytes, int toBytes) {
+        var remaining = new ArrayList<Range>(2 * ranges.size());
         for (var range : ranges) {
-            remaining.add(range.within(0, removed.fromBytes()));
-            remaining.add(range.within(removed.toBytes(), Integer.MAX_VALUE));
+            remaining.add(range.within(0, fromBytes));
+            remaining.add(range.within(toBytes, Integer.MAX_VALUE));
         }
         remaining.removeIf(Range::isEmpty);
         ranges = remaining;
-        limitRanges();
+        sortAndLimit();
+        invalidations++;
     }
 
-    private void limitRanges() {
-        while (ranges.size() > MAX_RANGES) ranges.removeFirst();
+    /// Forgets the known bytes that are not in the page cache. Call this before reading anywhere in the segment.
+    void forgetEvicted(DiskFile file) {
+        forgetEvicted(file, 0, Integer.MAX_VALUE);
     }
 
-    /// Makes lookups verify everything again.
-    synchronized void clear() {
-        appended = new FreshBytes(INTERVAL_NS);
-        ranges.clear();
-        minAppendedBytes = 0;
-        misses++;
-        generation++;
+    /// The same before reading one range: only for the bytes that may come from the disk with it.
+    void forgetEvicted(DiskFile file, int fromBytes, int toBytes) {
+        int endBytes = (int) Math.min(Integer.MAX_VALUE, (long) toBytes + MAX_READAHEAD_BYTES);
+        var evicted = new ArrayList<Range>();
+        for (var range : knownRanges()) findEvicted(file, range.within(fromBytes - MAX_PAGE_BYTES, endBytes), evicted);
+        for (var range : evicted) forget(range.fromBytes(), range.toBytes());
     }
 
-    /// For a lookup on another thread.
-    synchronized Snapshot snapshot(long nowNs) {
-        ranges.removeIf(range -> nowNs - range.atNs() >= INTERVAL_NS);
-        return new Snapshot(appended.firstPositionBytes(nowNs), generation, nowNs);
+    private synchronized List<Range> knownRanges() {
+        return List.copyOf(ranges);
     }
 
     /// Adds the blocks of a range that are not completely in the page cache, in their order, by bisection.
@@ -144,90 +164,25 @@ final class UnevictedBytes {
             findEvicted(file, range.within(0, middle), evicted);
             findEvicted(file, range.within(middle, Integer.MAX_VALUE), evicted);
         } else {
-            boolean continues = !evicted.isEmpty() && evicted.getLast().touches(range);
+            boolean continues = !evicted.isEmpty() && evicted.getLast().canMergeWith(range);
             evicted.add(continues ? evicted.removeLast().with(range) : range);
         }
     }
 
-    /// What a lookup knows: the bytes that were appended when it was created, and the current ranges.
-    final class Snapshot {
-
-        private final int firstAppendedBytes;
-        private final int createdGeneration;
-        private final long createdNs;
-
-        private Snapshot(int firstAppendedBytes, int createdGeneration, long createdNs) {
-            this.firstAppendedBytes = firstAppendedBytes;
-            this.createdGeneration = createdGeneration;
-            this.createdNs = createdNs;
+    private void add(Range range) {
+        var merged = range;
+        for (var all = ranges.iterator(); all.hasNext(); ) {
+            var other = all.next();
+            if (!other.canMergeWith(merged)) continue;
+            merged = merged.with(other);
+            all.remove();
         }
+        ranges.add(merged);
+        sortAndLimit();
+    }
 
-        /// Whether a range is in the page cache. If not, that counts as a miss.
-        boolean isInPageCache(DiskFile file, int fromBytes, int toBytes) {
-            if (file.isInPageCache(fromBytes, (long) toBytes - fromBytes)) return true;
-            synchronized (UnevictedBytes.this) {
-                misses++;
-            }
-            return false;
-        }
-
-        /// Whether a range that [is in the page cache][#isInPageCache] has been there since it was appended or
-        /// verified.
-        boolean contains(int fromBytes, int toBytes) {
-            synchronized (UnevictedBytes.this) {
-                if (generation != createdGeneration) return false;
-                int end = Math.min(toBytes, appendedFrom());
-                return fromBytes >= end || ranges.stream().anyMatch(range -> range.contains(fromBytes, end));
-            }
-        }
-
-        /// Forgets the known bytes that are not in the page cache. Call this before reading anywhere in the segment.
-        ///
-        /// @param limitBytes where the segment ends
-        void forgetEvicted(DiskFile file, int limitBytes) {
-            forgetEvicted(file, 0, limitBytes, limitBytes);
-        }
-
-        /// The same before reading one range: only for the bytes that may come from the disk with it.
-        void forgetEvicted(DiskFile file, int fromBytes, int toBytes, int limitBytes) {
-            int reachBytes = (int) Math.min(Integer.MAX_VALUE, (long) toBytes + MAX_READAHEAD_BYTES);
-            var known = new ArrayList<Range>();
-            synchronized (UnevictedBytes.this) {
-                known.addAll(ranges);
-                known.add(new Range(appendedFrom(), limitBytes, createdNs));
-            }
-            var evicted = new ArrayList<Range>();
-            for (var range : known) findEvicted(file, range.within(fromBytes, reachBytes), evicted);
-            if (!evicted.isEmpty()) forget(evicted, limitBytes);
-        }
-
-        /// Forgets a range, wherever it is now.
-        ///
-        /// @param limitBytes where the segment ends
-        void forget(int fromBytes, int toBytes, int limitBytes) {
-            forget(List.of(new Range(fromBytes, toBytes, createdNs)), limitBytes);
-        }
-
-        private void forget(List<Range> doubtful, int limitBytes) {
-            synchronized (UnevictedBytes.this) {
-                misses++;
-                var appendedRange = new Range(appendedFrom(), limitBytes, createdNs);
-                if (!appendedRange.isEmpty()) add(appendedRange);
-                minAppendedBytes = Math.max(minAppendedBytes, limitBytes);
-                doubtful.forEach(UnevictedBytes.this::remove);
-            }
-        }
-
-        /// From where on all bytes are known because they were appended. Needs the lock.
-        private int appendedFrom() {
-            return generation == createdGeneration ? Math.max(firstAppendedBytes, minAppendedBytes) : Integer.MAX_VALUE;
-        }
-
-        /// For [Verified].
-        int misses() {
-            synchronized (UnevictedBytes.this) {
-                return misses;
-            }
-        }
+    private void sortAndLimit() {
+        ranges.sort(Comparator.comparingInt(Range::fromBytes));
+        while (ranges.size() > MAX_RANGES) ranges.removeFirst();
     }
 }
