@@ -1,6 +1,7 @@
 package io.millrace.replica;
 
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Notices when the same offset is fetched again and again although there are records: then the receiver cannot
 /// use them, because they are corrupt. Others may do the same by chance, so this is only a reason to verify the
@@ -19,8 +20,8 @@ final class RepeatedFetches {
     /// After a longer time, a fetch of the same offset is no repetition.
     private static final long MAX_GAP_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /// Consumers that read the same records again and again look the same as those that are stuck. So an offset whose
-    /// records were verified is reported again only after this time.
+    /// Consumers that read the same records again and again look the same as those that are stuck. So an offset is
+    /// reported again only after this time.
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
 
     /// A power of two.
@@ -29,12 +30,16 @@ final class RepeatedFetches {
     private final long[] offsets = new long[OFFSETS];
     private final long[] sinceNs = new long[OFFSETS];
     private final long[] lastNs = new long[OFFSETS];
-    private final long[] nextReportNs = new long[OFFSETS];
     private final int[] counts = new int[OFFSETS];
+
+    /// The last report of each slot, whose offset another one may have replaced since.
+    private final @Nullable Report[] reports = new Report[OFFSETS];
+
+    private record Report(long offset, long atNs) {}
 
     /// An existing record is fetched.
     ///
-    /// @return whether to verify the records there; true after a second, then every ten seconds
+    /// @return whether to verify the records there; true after a second, then about every ten seconds
     boolean isStuck(long offset, long nowNs) {
         int slot = (int) offset & (OFFSETS - 1);
         boolean isRecent = counts[slot] > 0 && nowNs - lastNs[slot] < MAX_GAP_NS;
@@ -42,14 +47,15 @@ final class RepeatedFetches {
             if (isRecent && lastNs[slot] - sinceNs[slot] >= MIN_REPETITION_NS) return false;
             offsets[slot] = offset;
             sinceNs[slot] = nowNs;
-            nextReportNs[slot] = nowNs + MIN_NS;
             counts[slot] = 0;
         }
         lastNs[slot] = nowNs;
-        counts[slot] = Math.min(counts[slot] + 1, MIN_FETCHES);
-        if (counts[slot] < MIN_FETCHES || nowNs - nextReportNs[slot] < 0) return false;
-        nextReportNs[slot] = nowNs + REPORT_INTERVAL_NS;
-        sinceNs[slot] = nowNs; // another offset may take its place
+        counts[slot]++;
+        if (counts[slot] < MIN_FETCHES || nowNs - sinceNs[slot] < MIN_NS) return false;
+        counts[slot] = 0;
+        var last = reports[slot];
+        if (last != null && last.offset() == offset && nowNs - last.atNs() < REPORT_INTERVAL_NS) return false;
+        reports[slot] = new Report(offset, nowNs);
         return true;
     }
 }
