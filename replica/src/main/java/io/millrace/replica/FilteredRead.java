@@ -54,7 +54,7 @@ public final class FilteredRead {
     private long lastTimestampMs = -1;
     private boolean isFull;
 
-    private @Nullable UnreadableBatch lastUnreadable;
+    private @Nullable UnreadableBatches unreadable;
 
     /// One past the last offset in the output; the requested offset while there is no output.
     private long outputEnd;
@@ -103,8 +103,12 @@ public final class FilteredRead {
     /// @param atLeastOneBatch the first batch may be larger
     public record Limit(int maxBytes, boolean atLeastOneBatch) {}
 
-    /// A batch that is left out because its records cannot be read.
-    record UnreadableBatch(long baseOffset, String reason) {}
+    /// Batches that are left out because their records cannot be read.
+    ///
+    /// @param firstOffset the base offset of the first one
+    /// @param lastOffset  the base offset of the last one
+    /// @param reason      why the last one cannot be read
+    record UnreadableBatches(int count, long firstOffset, long lastOffset, String reason) {}
 
     /// Where the next step has to read.
     public long nextOffset() {
@@ -147,8 +151,8 @@ public final class FilteredRead {
 
     /// Null if the records of all batches could be read.
     @Nullable
-    UnreadableBatch lastUnreadable() {
-        return lastUnreadable;
+    UnreadableBatches unreadable() {
+        return unreadable;
     }
 
     public HeaderFilter filter() {
@@ -180,11 +184,11 @@ public final class FilteredRead {
     /// called.
     ///
     /// @return NONE, or the error if the first batch cannot be read
-    Errors scan(LogSlice slice, Limit limit, RecordScannerPool scanners, int maxDecompressedBytes) {
+    Errors scan(LogSlice slice, Limit limit, RecordScannerPool scanners, TopicConfig config) {
         long first = nextOffset;
         var scanner = scanners.take();
         try {
-            scan(read(slice), slice, limit, scanner, maxDecompressedBytes);
+            scan(read(slice), slice, limit, scanner, config);
             return Errors.NONE;
         } catch (IOException e) {
             LOG.warn("cannot read the records at offset {} for a view", nextOffset, e);
@@ -219,7 +223,7 @@ public final class FilteredRead {
             throw new IOException("the segment ends before position " + (start + length));
     }
 
-    private void scan(ByteBuffer bytes, LogSlice slice, Limit limit, RecordScanner scanner, int maxDecompressedBytes)
+    private void scan(ByteBuffer bytes, LogSlice slice, Limit limit, RecordScanner scanner, TopicConfig config)
             throws IOException, MalformedRecords {
         var selector = new RecordSelector(filter);
         beginSlice(bytes.limit());
@@ -230,7 +234,7 @@ public final class FilteredRead {
             if (size < RecordBatch.HEADER_BYTES) throw new MalformedRecords("a batch has " + size + " bytes");
             if (size > bytes.limit() - position) break;
             boolean isLeftOut = batch.isControl() || slice.isAborted(batch);
-            var selection = isLeftOut ? Selection.Whole.NONE : select(batch, scanner, selector, maxDecompressedBytes);
+            var selection = isLeftOut ? Selection.Whole.NONE : select(batch, scanner, selector, config);
             add(batch, selection, position, bytes::get, limit);
             position += size;
         }
@@ -239,24 +243,27 @@ public final class FilteredRead {
     /// Nothing of a batch that is too large, or that its producer has sent malformed. An error would stop consumers
     /// there for ever, and members of share groups cannot seek. What the disk has corrupted is an error: another
     /// replica may have it intact.
-    private Selection select(RecordBatch batch, RecordScanner scanner, RecordSelector selector, int maxBytes)
+    private Selection select(RecordBatch batch, RecordScanner scanner, RecordSelector selector, TopicConfig config)
             throws IOException, MalformedRecords {
         try {
-            if (!scanner.scanStored(batch, maxBytes, selector))
+            if (!scanner.scanStored(batch, config.maxDecompressedBytes(), selector))
                 throw new IOException("the codec of the batch cannot be loaded");
             return selector.finish(batch);
         } catch (RecordsTooLarge _) {
-            return leaveOut(
-                    batch,
-                    "it decompresses to more than %d bytes (max.decompressed.message.bytes)".formatted(maxBytes));
+            var reason = "it decompresses to more than %d bytes (max.decompressed.message.bytes)";
+            return leaveOut(batch, reason.formatted(config.maxDecompressedBytes()));
         } catch (MalformedRecords e) {
-            if (batch.computeCrc() != batch.crc()) throw e;
+            // the leader has checked the records, so the failure is not theirs
+            if (config.validatesRecords()) throw e;
             return leaveOut(batch, "its producer has sent malformed records (%s)".formatted(e.getMessage()));
         }
     }
 
-    private Selection leaveOut(RecordBatch batch, String reason) {
-        lastUnreadable = new UnreadableBatch(batch.baseOffset(), reason);
+    private Selection leaveOut(RecordBatch batch, String reason) throws MalformedRecords {
+        if (batch.computeCrc() != batch.crc()) throw new MalformedRecords("the checksum of the batch is wrong");
+        unreadable = unreadable == null
+                ? new UnreadableBatches(1, batch.baseOffset(), batch.baseOffset(), reason)
+                : new UnreadableBatches(unreadable.count() + 1, unreadable.firstOffset(), batch.baseOffset(), reason);
         return Selection.Whole.NONE;
     }
 

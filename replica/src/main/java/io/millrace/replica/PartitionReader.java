@@ -132,23 +132,25 @@ public final class PartitionReader {
     /// A task that looks for matching records in a slice. It blocks, and returns the result of [FilteredRead#scan].
     public Supplier<Errors> scan(FilteredRead read, LogSlice slice, FilteredRead.Limit limit) {
         var scanners = partition.scanners();
-        int maxDecompressedBytes = partition.config().maxDecompressedBytes();
+        var config = partition.config();
         return () -> {
-            var result = read.scan(slice, limit, scanners, maxDecompressedBytes);
-            var unreadable = read.lastUnreadable();
+            var result = read.scan(slice, limit, scanners, config);
+            var unreadable = read.unreadable();
             if (unreadable != null) report(unreadable);
             return result;
         };
     }
 
-    private void report(FilteredRead.UnreadableBatch batch) {
-        long offset = batch.baseOffset();
-        if (reportedUnreadable.getAndAccumulate(offset, Math::max) >= offset) return;
+    private void report(FilteredRead.UnreadableBatches batches) {
+        long last = batches.lastOffset();
+        if (reportedUnreadable.getAndAccumulate(last, Math::max) >= last) return;
         LOG.warn(
-                "partition {}: views do not show the batch at offset {}, because {}",
+                "partition {}: views do not show {} of the batches from offset {} to {}; the last of them because {}",
                 partition,
-                offset,
-                batch.reason());
+                batches.count(),
+                batches.firstOffset(),
+                last,
+                batches.reason());
     }
 
     /// An empty result with the current offsets, for a fetch that ran out of time before the disk was read.
