@@ -147,7 +147,7 @@ final class DelayedShareFetch {
 
     /// Checked for each read, because the client may lose the right while it waits.
     private Errors refusal(SharePartition key) {
-        var topic = context.image().readableTopic(key.topicId());
+        var topic = context.image().shareableTopic(key.topicId());
         if (topic.isEmpty()) return Errors.UNKNOWN_TOPIC_ID;
         boolean isAllowed =
                 context.access().allowsForTopic(Operation.READ, topic.get().name());

@@ -48,7 +48,7 @@ final class ShareAcknowledgements {
     }
 
     private Promise<Errors> apply(ShareSession session, PartitionId partition, AcknowledgementBatches added) {
-        var topic = context.image().readableTopic(partition.topicId());
+        var topic = context.image().shareableTopic(partition.topicId());
         if (topic.isEmpty()) return Promise.completed(Errors.UNKNOWN_TOPIC_ID);
         var acknowledgements = added.acknowledgements();
         if (acknowledgements.isEmpty()) return Promise.completed(Errors.INVALID_REQUEST);

@@ -10,12 +10,8 @@ import io.millrace.coordinator.group.GroupResponse.Done;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.ShareGroupCommand.AddShareState;
 import io.millrace.coordinator.share.SharePartition;
-import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import java.util.ArrayList;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -67,15 +63,10 @@ public final class AlterShareGroupOffsetsHandler
                 .setErrorMessage(GroupErrorMapping.messageOf(code, refused.reason()));
     }
 
-    /// A topic, or a view if share groups may consume views.
-    private static Optional<Topic> find(ClusterImage image, String name) {
-        return image.level().includes(ClusterLevel.SHARED_VIEWS) ? image.readableTopic(name) : image.topic(name);
-    }
-
     private static PartitionSet existingPartitions(RequestContext context, AlterShareGroupOffsetsRequestData request) {
         var existing = new TreeMap<Uuid, Set<Integer>>();
         for (var topic : request.topics()) {
-            var found = find(context.image(), topic.topicName());
+            var found = context.image().shareableTopic(topic.topicName());
             if (found.isEmpty()) continue;
             for (var partition : topic.partitions()) {
                 if (found.get().partition(partition.partitionIndex()).isPresent())
@@ -104,7 +95,7 @@ public final class AlterShareGroupOffsetsHandler
             AlterShareGroupOffsetsRequestTopic topic,
             ConcurrencyLimiter limiter) {
         var response = new AlterShareGroupOffsetsResponseTopic().setTopicName(topic.topicName());
-        var existing = find(context.image(), topic.topicName());
+        var existing = context.image().shareableTopic(topic.topicName());
         existing.ifPresent(found -> response.setTopicId(found.id()));
         var partitions = new ArrayList<Promise<AlterShareGroupOffsetsResponsePartition>>();
         for (var partition : topic.partitions()) {

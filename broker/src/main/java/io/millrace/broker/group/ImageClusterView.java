@@ -5,7 +5,6 @@ import io.millrace.coordinator.group.ClusterView;
 import io.millrace.coordinator.group.GroupCommand.MetadataChanged;
 import io.millrace.coordinator.txn.TransactionMetadata.Times;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ImageDelta;
 import io.millrace.metadata.image.Node;
@@ -81,8 +80,8 @@ record ImageClusterView(ClusterImage image) implements ClusterView {
     }
 
     @Override
-    public boolean allowsSharedViews() {
-        return image.level().includes(ClusterLevel.SHARED_VIEWS);
+    public @Nullable Topic shareableTopic(String name) {
+        return image.shareableTopic(name).map(this::toTopic).orElse(null);
     }
 
     private Topic toTopic(io.millrace.metadata.image.Topic topic) {

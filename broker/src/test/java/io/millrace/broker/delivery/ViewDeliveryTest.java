@@ -19,8 +19,10 @@ import io.millrace.broker.request.ColdReads;
 import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.coordinator.share.SharePartition;
 import io.millrace.disk.FileSlice;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.TopicView;
@@ -85,6 +87,7 @@ class ViewDeliveryTest {
         fixture.createOrders(1, "segment.bytes", "1048576", "max.message.bytes", "2000000");
         var filter = assertInstanceOf(HeaderFilter.Result.Valid.class, HeaderFilter.parse("region = 'EU'"))
                 .filter();
+        setLevel(ClusterLevel.SHARED_VIEWS);
         fixture.applyRecords(new ViewCreated(new TopicView("orders.eu", EU, BrokerFixture.ORDERS, filter)));
         set("share.auto.offset.reset", "earliest");
         start();
@@ -331,5 +334,19 @@ class ViewDeliveryTest {
             if (isShown) expected.add(first + i);
         }
         append(List.of(CompressionType.values()).get(random.nextInt(5)), records);
+    }
+
+    /// Not even for a client that fetches what it was not assigned.
+    @Test
+    void thereIsNoViewBeforeTheClusterIsUpgraded() {
+        setLevel(ClusterLevel.CONFIRMED_PARTITIONS);
+        var topics = a.send(a.request(0).setMaxWaitMs(0)).value().responses();
+        assertEquals(
+                Errors.UNKNOWN_TOPIC_ID.code(),
+                topics.iterator().next().partitions().getFirst().errorCode());
+    }
+
+    private void setLevel(ClusterLevel level) {
+        fixture.applyRecords(new FeatureLevelSet(ClusterLevel.FEATURE, level.number()));
     }
 }

@@ -31,6 +31,11 @@ public interface ClusterView {
         }
 
         @Override
+        public @Nullable Topic shareableTopic(String name) {
+            return null;
+        }
+
+        @Override
         public Collection<String> topicNames() {
             return List.of();
         }
@@ -58,10 +63,9 @@ public interface ClusterView {
     /// The topics that consumers may subscribe to, in no particular order.
     Collection<String> topicNames();
 
-    /// Whether share groups may consume views. They may not while nodes of an older release can be in the cluster.
-    default boolean allowsSharedViews() {
-        return true;
-    }
+    /// The topic or view with this name, if share groups can consume it.
+    @Nullable
+    Topic shareableTopic(String name);
 
     /// The dynamic configuration of one consumer group (`consumer.*`).
     Times times(String group);

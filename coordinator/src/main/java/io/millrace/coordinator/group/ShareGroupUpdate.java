@@ -64,8 +64,7 @@ final class ShareGroupUpdate extends ServerAssignedGroupUpdate<ShareGroupMember>
 
     @Override
     ClusterView.@Nullable Topic topic(String name) {
-        var topic = super.topic(name);
-        return topic != null && topic.isView() && !cluster().allowsSharedViews() ? null : topic;
+        return cluster().shareableTopic(name);
     }
 
     StatePartitions statePartitions() {

@@ -50,6 +50,11 @@ record TestClusterView(long version, Map<String, Topic> topics, Times times) imp
     }
 
     @Override
+    public @Nullable Topic shareableTopic(String name) {
+        return topic(name);
+    }
+
+    @Override
     public @Nullable Topic topic(Uuid id) {
         return topics.values().stream()
                 .filter(topic -> topic.id().equals(id))

@@ -32,7 +32,7 @@ final class ClusterChangeRoutes {
     /// Raises the feature level. Nodes cannot return to an older release then.
     static RestResponse changeCluster(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
-        int level = RequestJson.parse(request.body().array(), "for example {\"feature_level\": 9}", json -> {
+        int level = RequestJson.parse(request.body().array(), "for example {\"feature_level\": 10}", json -> {
             if (!"feature_level".equals(json.nextField())) throw json.invalid("the feature_level is missing");
             int wanted = (int) json.number(Short.MAX_VALUE);
             if (json.nextField() != null) throw json.unknownField();

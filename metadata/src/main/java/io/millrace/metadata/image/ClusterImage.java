@@ -128,6 +128,16 @@ public final class ClusterImage {
         return topic.isPresent() ? topic : view(id).map(view -> view.asTopic(this));
     }
 
+    /// A topic that share groups can consume: a topic, or a view if the feature level allows that.
+    public Optional<Topic> shareableTopic(String name) {
+        return level().includes(ClusterLevel.SHARED_VIEWS) ? readableTopic(name) : topic(name);
+    }
+
+    /// See [#shareableTopic(String)].
+    public Optional<Topic> shareableTopic(Uuid id) {
+        return level().includes(ClusterLevel.SHARED_VIEWS) ? readableTopic(id) : topic(id);
+    }
+
     /// All topics and views; see [#readableTopic(String)].
     public Collection<Topic> readableTopics() {
         if (views().isEmpty()) return topics();
