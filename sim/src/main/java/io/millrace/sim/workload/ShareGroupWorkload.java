@@ -73,6 +73,7 @@ final class ShareGroupWorkload implements Workload {
     private void joinMember(MemberSlot slot) {
         slot.client.loop().execute(() -> {
             if (isResetting) return; // it joins after the reset, which waits until the group has no members
+            if (slot.current != null) return; // an earlier task was still queued, and has started a member
             var member = new SimShareMember(slot.client, history, group, leaderships, slot.historyClient);
             slot.current = member;
             member.start();
