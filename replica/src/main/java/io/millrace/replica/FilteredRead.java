@@ -250,8 +250,9 @@ public final class FilteredRead {
                 throw new IOException("the codec of the batch cannot be loaded");
             return selector.finish(batch);
         } catch (RecordsTooLarge _) {
-            var reason = "it decompresses to more than %d bytes (max.decompressed.message.bytes)";
-            return leaveOut(batch, reason.formatted(config.maxDecompressedBytes()));
+            var reason = "it decompresses to more than %d bytes (max.decompressed.message.bytes)"
+                    .formatted(config.maxDecompressedBytes());
+            return leaveOut(batch, reason);
         } catch (MalformedRecords e) {
             // the leader has checked the records, so the failure is not theirs
             if (config.validatesRecords()) throw e;
