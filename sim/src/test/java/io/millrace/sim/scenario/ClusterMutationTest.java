@@ -163,7 +163,7 @@ class ClusterMutationTest {
                         "log.Log",
                         "checkpointedStartOffset",
                         new CallInstead("startOffset"),
-                        77),
+                        73),
                 new Mutation(
                         "lose changes of dynamic settings",
                         "M1",
@@ -295,7 +295,7 @@ class ClusterMutationTest {
                         "coordinator.group.ClassicGroupUpdate",
                         "haveAllJoined",
                         new ReturnValue(true),
-                        1),
+                        2),
                 new Mutation(
                         "accept offset commits of an earlier generation",
                         "G2",
@@ -323,7 +323,7 @@ class ClusterMutationTest {
                         "replica.host.StateMachineHost",
                         "logEndOffset",
                         new ReturnValue(0),
-                        7),
+                        2),
                 new Mutation(
                         "never expire the session of a consumer",
                         "G1 L4",

@@ -40,7 +40,7 @@ class DelayMutationTest {
                         "broker.delay.DeliveryWriter",
                         "outcome",
                         new ReturnConstant("DONE"),
-                        1));
+                        3));
     }
 
     @ParameterizedTest
