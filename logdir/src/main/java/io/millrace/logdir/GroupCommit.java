@@ -188,7 +188,6 @@ public final class GroupCommit {
             incompleteDeletions.clear();
         } catch (TransientDiskException e) {
             logDir.diskSpace().onTransientFailure(e);
-            wal.discardUnwritten();
             segmentSync.syncBatches(batches);
         }
     }

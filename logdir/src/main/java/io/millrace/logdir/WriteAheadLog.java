@@ -2,7 +2,6 @@ package io.millrace.logdir;
 
 import io.millrace.disk.Disk;
 import io.millrace.disk.DiskFile;
-import io.millrace.disk.TransientDiskException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -17,6 +16,7 @@ import org.apache.kafka.common.Uuid;
 /// 1. Every frame from `oldestFrame` on is in the files; earlier ones may be overwritten.
 /// 2. A file is reused from its start, and only when all of its frames have been released. So most writes go
 ///    to blocks that are already allocated, and a sync does not have to write metadata of the file system.
+/// 3. After any failure, the entries that were not written are discarded. So the next frame has only whole entries.
 ///
 /// Not thread-safe.
 public final class WriteAheadLog {
@@ -104,7 +104,12 @@ public final class WriteAheadLog {
             byte[] partition, DiskFile segment, long baseOffset, int positionBytes, int lengthBytes, long endOffset)
             throws IOException {
         flushUnlessFits(partition, lengthBytes);
-        frame.addData(partition, segment, baseOffset, positionBytes, lengthBytes, endOffset);
+        try {
+            frame.addData(partition, segment, baseOffset, positionBytes, lengthBytes, endOffset);
+        } catch (IOException | RuntimeException e) {
+            frame.clear();
+            throw e;
+        }
     }
 
     void addSynced(byte[] partition, long endOffset) throws IOException {
@@ -134,33 +139,26 @@ public final class WriteAheadLog {
         syncedFrame = nextFrame - 1;
     }
 
-    /// Adds entries and makes them durable. If the disk is full they are discarded, so they are not written later.
+    /// Adds entries and makes them durable.
     void addAndSync(Entries entries) throws IOException {
-        try {
-            entries.add();
-            sync();
-        } catch (TransientDiskException e) {
-            discardUnwritten();
-            throw e;
-        }
+        entries.add();
+        sync();
     }
 
-    /// Discards entries that could not be written because the disk is full. If a part of their frame was
-    /// written, it is invalid, and the next frame overwrites it.
-    void discardUnwritten() {
-        frame.clear();
-    }
-
+    /// Writes the current frame. If only a part of it is written, that is invalid, and the next frame overwrites it.
     private void flush() throws IOException {
-        var bytes = frame.complete(nextFrame, syncedFrame, oldestFrame);
-        if (currentFile.endBytes + bytes.remaining() > config.fileBytes()) startNextFile();
-        int size = bytes.remaining();
-        currentFile.file.write(bytes, currentFile.endBytes);
-        currentFile.endBytes += size;
-        currentFile.lastFrame = nextFrame;
-        if (!unsyncedFiles.contains(currentFile)) unsyncedFiles.add(currentFile);
-        nextFrame++;
-        frame.clear();
+        try {
+            var bytes = frame.complete(nextFrame, syncedFrame, oldestFrame);
+            if (currentFile.endBytes + bytes.remaining() > config.fileBytes()) startNextFile();
+            int size = bytes.remaining();
+            currentFile.file.write(bytes, currentFile.endBytes);
+            currentFile.endBytes += size;
+            currentFile.lastFrame = nextFrame;
+            if (!unsyncedFiles.contains(currentFile)) unsyncedFiles.add(currentFile);
+            nextFrame++;
+        } finally {
+            frame.clear();
+        }
     }
 
     private void startNextFile() throws IOException {
