@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Await {
 
     /// The default timeout, long enough for a machine under load.
-    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(90);
+    static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 
     private static final long POLL_INTERVAL_NS = 10_000_000;
 
