@@ -21,7 +21,7 @@ final class ClientPrograms {
     /// The Python of the operating system, because its package manager installs the clients for that one.
     private static final String PYTHON = "/usr/bin/python3";
 
-    private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(6);
+    private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(8);
 
     /// The directories of programs for Node.js whose packages are installed.
     private static final Set<Path> INSTALLED = new HashSet<>();

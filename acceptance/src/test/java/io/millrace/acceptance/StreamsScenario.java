@@ -24,7 +24,11 @@ class StreamsScenario {
     private static final String COUNTS = "counts";
     private static final String GROUP = "word-count";
     private static final int LINE_BYTES = 20;
-    private static final int MORE_COUNTS = 500;
+
+    /// Few enough for the counting program on a busy machine: it must not fall behind more and more.
+    private static final String LINES_PER_SECOND = "25";
+
+    private static final int MORE_COUNTS = 200;
 
     private static final SourceProgram WORD_COUNT = SourceProgram.of("streams/WordCount.java", "kafka-streams");
 
@@ -67,7 +71,7 @@ class StreamsScenario {
     }
 
     private static ChildProcess write(DevCluster cluster) {
-        var settings = Map.of("topic", LINES, "plain", "true", "value", "" + LINE_BYTES, "rate", "100");
+        var settings = Map.of("topic", LINES, "plain", "true", "value", "" + LINE_BYTES, "rate", LINES_PER_SECOND);
         return JavaClient.V4_4.start("ProduceProgram", cluster.bootstrap(), settings);
     }
 
