@@ -1,7 +1,5 @@
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -23,15 +21,10 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
-import org.apache.kafka.common.message.RequestHeaderData;
-import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageUtil;
 
 /// Generates the heartbeats of many groups with four members each: `Heartbeats BOOTSTRAP TOPIC PROTOCOL GROUPS
 /// INTERVAL_MS CONNECTIONS`, where PROTOCOL is `classic` or `consumer`.
@@ -240,44 +233,6 @@ class Heartbeats {
                 }
                 default -> false;
             };
-        }
-    }
-
-    /// A blocking connection that uses Kafka's generated message classes.
-    private static final class Rpc {
-
-        private final Socket socket = new Socket();
-        private final DataInputStream in;
-
-        Rpc(InetSocketAddress address) throws IOException {
-            socket.connect(address);
-            socket.setTcpNoDelay(true);
-            in = new DataInputStream(socket.getInputStream());
-        }
-
-        @SuppressWarnings("unchecked")
-        <A extends ApiMessage> A call(ApiKeys api, int version, ApiMessage request) throws IOException {
-            socket.getOutputStream().write(frame(api, version, request).array());
-            var bytes = new ByteBufferAccessor(ByteBuffer.wrap(in.readNBytes(in.readInt())));
-            new ResponseHeaderData().read(bytes, api.responseHeaderVersion((short) version));
-            var response = api.messageType.newResponse();
-            response.read(bytes, (short) version);
-            return (A) response;
-        }
-
-        static ByteBuffer frame(ApiKeys api, int version, ApiMessage request) {
-            var header = new RequestHeaderData()
-                    .setRequestApiKey(api.id)
-                    .setRequestApiVersion((short) version)
-                    .setClientId("bench");
-            var head = MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion((short) version)).buffer();
-            var body = MessageUtil.toByteBufferAccessor(request, (short) version).buffer();
-            int size = head.remaining() + body.remaining();
-            return ByteBuffer.allocate(4 + size).putInt(size).put(head).put(body).flip();
-        }
-
-        void close() throws IOException {
-            socket.close();
         }
     }
 

@@ -1,1 +1,1 @@
-"""The rows of bench/storage, one module each; `harness`, `admin`, `load`, `report` and `targets` are shared."""
+"""The rows of the benchmarks, one module each; `harness`, `admin`, `load`, `options`, `report` and `targets` are shared."""

@@ -82,3 +82,21 @@ def ratios(one, other):
                 median, low, high = (f"{x:.2f}" for x in (statistics.median(pairs), min(pairs), max(pairs)))
                 lines.append(f"{row:40} {key:24} {median:>10}   [{low} .. {high}] n={len(pairs)}")
     return "\n".join(lines)
+
+
+def run_items(o, items, shown):
+    """Runs the items that the options name, each a function of the options and a report for each target. Prints the tables."""
+    reports = [Report(name, o.out, shown) for name in o.targets]
+    suite.prepare()
+    catch_interrupts()
+    try:
+        for item in o.items:
+            try:
+                items[item](o, reports)
+            except Exception as e:  # outside any row: a broker failed
+                reports[0].add(item, {"failed": reason(e)})
+    finally:
+        for report in reports:
+            print("\n" + report.table())
+        for other in reports[1:]:
+            print("\n" + ratios(reports[0], other))
