@@ -269,10 +269,9 @@ public final class GroupCommit {
             log.onWalEntry(wal.nextFrame());
             // before the write: if the disk is full, the part of the frame that was written may be valid already
             incompleteTruncations.add(log.partition());
-            wal.addAndSync(() -> {
-                wal.addTruncated(log.walKey(), baseOffset, positionBytes, end);
-                log.onWalEntry(wal.nextFrame());
-            });
+            wal.addTruncated(log.walKey(), baseOffset, positionBytes, end);
+            log.onWalEntry(wal.nextFrame());
+            wal.sync();
         }
     }
 
@@ -284,10 +283,9 @@ public final class GroupCommit {
     public void completeTruncation(LogCommitState log) throws IOException {
         synchronized (wal) {
             if (!log.hasWalEntries()) return;
-            wal.addAndSync(() -> {
-                wal.addSynced(log.walKey(), log.committedEnd());
-                log.onWalEntry(wal.nextFrame());
-            });
+            wal.addSynced(log.walKey(), log.committedEnd());
+            log.onWalEntry(wal.nextFrame());
+            wal.sync();
             incompleteTruncations.remove(log.partition());
         }
     }
@@ -300,7 +298,8 @@ public final class GroupCommit {
         synchronized (wal) {
             var partition = new WalPartition(partitionDir.topicId(), partitionDir.name());
             if (!incompleteTruncations.contains(partition)) return;
-            wal.addAndSync(() -> wal.addSynced(partition.encode(), end));
+            wal.addSynced(partition.encode(), end);
+            wal.sync();
             incompleteTruncations.remove(partition);
         }
     }
@@ -348,7 +347,8 @@ public final class GroupCommit {
     public void completeEarlierDeletion(WalPartition partition) throws IOException {
         synchronized (wal) {
             if (!incompleteDeletions.contains(partition) && !reclaimer.hasLogOf(partition)) return;
-            wal.addAndSync(() -> wal.addDeleted(partition.encode()));
+            wal.addDeleted(partition.encode());
+            wal.sync();
             incompleteDeletions.remove(partition);
             incompleteTruncations.remove(partition);
             reclaimer.removeLogsOf(partition);
@@ -370,7 +370,8 @@ public final class GroupCommit {
         releasePending(log);
         reclaimer.remove(log);
         if (!log.hasWalEntries() || logDir.health().failure() != null) return;
-        wal.addAndSync(() -> wal.addDeleted(log.walKey()));
+        wal.addDeleted(log.walKey());
+        wal.sync();
     }
 
     /// Like [#dropPending], but does not block: for event loops, which must not wait for the commit in progress.

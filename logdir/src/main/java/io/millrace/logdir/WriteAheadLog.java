@@ -23,12 +23,6 @@ public final class WriteAheadLog {
 
     public static final String FILE_PREFIX = "write-ahead.";
 
-    /// Adds entries, which may write some of them.
-    @FunctionalInterface
-    interface Entries {
-        void add() throws IOException;
-    }
-
     /// One file, and the number of its last frame.
     private static final class WalFile {
         final DiskFile file;
@@ -137,12 +131,6 @@ public final class WriteAheadLog {
         for (var walFile : unsyncedFiles) walFile.file.sync();
         unsyncedFiles.clear();
         syncedFrame = nextFrame - 1;
-    }
-
-    /// Adds entries and makes them durable.
-    void addAndSync(Entries entries) throws IOException {
-        entries.add();
-        sync();
     }
 
     /// Writes the current frame. If only a part of it is written, that is invalid, and the next frame overwrites it.

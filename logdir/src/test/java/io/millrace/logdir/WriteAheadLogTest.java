@@ -25,7 +25,8 @@ class WriteAheadLogTest {
     void aFailedWriteLeavesNothingInTheNextFrame() throws IOException {
         var wal = create();
         disk.failWrites(_ -> true);
-        assertThrows(IOException.class, () -> wal.addAndSync(() -> wal.addSynced(PARTITION.encode(), 7)));
+        wal.addSynced(PARTITION.encode(), 7);
+        assertThrows(IOException.class, wal::sync);
         disk.failWrites(null);
         assertOnlyTheNextEntryIsRead(wal);
     }
@@ -45,7 +46,8 @@ class WriteAheadLogTest {
     }
 
     private void assertOnlyTheNextEntryIsRead(WriteAheadLog wal) throws IOException {
-        wal.addAndSync(() -> wal.addDeleted(PARTITION.encode()));
+        wal.addDeleted(PARTITION.encode());
+        wal.sync();
         wal.close();
         var entries = new ArrayList<WalEntry>();
         WalReader.find(disk, DIR, SALT).forEachEntry(entries::add);
