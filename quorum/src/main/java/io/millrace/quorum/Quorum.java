@@ -18,6 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,8 @@ public final class Quorum implements AutoCloseable {
     /// lead its partitions.
     public static final Duration SESSION_TIMEOUT = Duration.ofMillis(2_500);
 
+    private static final int MAX_RETRIES = 3;
+    private static final long RETRY_TIMEOUT_NS = ControllerForwarder.RETRY_TIMEOUT.toNanos();
     private static final Logger LOG = LoggerFactory.getLogger(Quorum.class);
 
     private final Controller controller;
@@ -177,6 +180,23 @@ public final class Quorum implements AutoCloseable {
         if (quorumLoop.inEventLoop()) route(command, callback);
         else quorumLoop.execute(() -> route(command, callback));
         return promise;
+    }
+
+    /// As [#submit], but sends the command again if the controller changes before it responds. That is for commands
+    /// that may be applied twice and that Kafka's clients do not retry, since Kafka's brokers do it for them.
+    public Promise<ControllerResponse> submitWithRetries(ControllerCommand command, Loop loop) {
+        return submitWithRetries(command, loop, MAX_RETRIES, clock.monotonicNs() + RETRY_TIMEOUT_NS);
+    }
+
+    private Promise<ControllerResponse> submitWithRetries(
+            ControllerCommand command, Loop loop, int retries, long deadlineNs) {
+        return submit(command, loop).flatMap(response -> {
+            boolean hasControllerChanged =
+                    response instanceof Refused(var code, var _) && code == Errors.NOT_CONTROLLER;
+            return hasControllerChanged && retries > 0 && clock.monotonicNs() - deadlineNs < 0
+                    ? submitWithRetries(command, loop, retries - 1, deadlineNs)
+                    : Promise.completed(response);
+        });
     }
 
     private void route(ControllerCommand command, Consumer<ControllerResponse> callback) {

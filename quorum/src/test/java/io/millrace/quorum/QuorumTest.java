@@ -294,6 +294,23 @@ class QuorumTest {
     }
 
     @Test
+    void aCommandWithRetriesSurvivesTheLossOfItsEntry() throws Exception {
+        var quorum = withNode();
+
+        agreement.loseNext(1);
+        assertEquals(Errors.NONE, code(loop.await(quorum.submitWithRetries(create("orders"), loop))));
+        assertTrue(quorum.image().topic("orders").isPresent());
+    }
+
+    @Test
+    void retriesEndWhenThereIsNoController() throws Exception {
+        var quorum = withNode();
+
+        agreement.stepDown();
+        assertEquals(Errors.NOT_CONTROLLER, code(loop.await(quorum.submitWithRetries(create("orders"), loop))));
+    }
+
+    @Test
     void closingRefusesPendingCommands() throws Exception {
         var quorum = withNode();
         agreement.hold();

@@ -44,7 +44,7 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
         if (election.isEmpty()) {
             return Promise.completed(refused(context, partitions, Errors.INVALID_REQUEST));
         }
-        return quorum.submit(
+        return quorum.submitWithRetries(
                         new ElectLeaders(election.get(), partitions),
                         context.shard().loop())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))

@@ -26,7 +26,7 @@ public final class UnregisterBrokerHandler
 
     @Override
     public Promise<UnregisterBrokerResponseData> handle(RequestContext context, UnregisterBrokerRequestData request) {
-        return quorum.submit(
+        return quorum.submitWithRetries(
                         new UnregisterNode(request.brokerId()), context.shard().loop())
                 .flatMap(result -> barrier.whenApplied(context.shard()).map(_ -> result))
                 .map(result -> switch (result) {

@@ -4,9 +4,12 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.NodeQueries.State;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.NotControllerException;
 
 /// Removes a node that has no replicas, or has stopped, from the cluster.
 final class NodeUnregistration {
@@ -20,13 +23,20 @@ final class NodeUnregistration {
     private NodeUnregistration() {}
 
     static void remove(Admin admin, RegisteredNode node) throws Exception {
+        remove(node, () -> AdminCommand.await(admin.unregisterBroker(node.id()).all()));
+    }
+
+    /// @param request sends one UnregisterBroker request, and throws the error of its response
+    static void remove(RegisteredNode node, Callable<?> request) throws Exception {
         boolean isStopped = node.state() == State.FENCED;
         long deadlineNs = System.nanoTime() + HANDOVER_TIMEOUT.toNanos();
         while (true) {
             try {
-                AdminCommand.await(admin.unregisterBroker(node.id()).all());
+                request.call();
                 return;
-            } catch (InvalidRequestException e) {
+            } catch (BrokerIdNotRegisteredException _) {
+                return; // the response to an earlier attempt was lost
+            } catch (InvalidRequestException | NotControllerException e) {
                 if (isStopped || System.nanoTime() - deadlineNs > 0) throw e;
             }
             LockSupport.parkNanos(RETRY_INTERVAL_NS);

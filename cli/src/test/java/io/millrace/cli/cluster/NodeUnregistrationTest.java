@@ -1,0 +1,46 @@
+package io.millrace.cli.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.millrace.cli.query.NodeQueries.RegisteredNode;
+import io.millrace.cli.query.NodeQueries.State;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+class NodeUnregistrationTest {
+    private final Queue<Errors> responses = new ArrayDeque<>();
+
+    private void remove(State state, Errors... codes) throws Exception {
+        responses.addAll(List.of(codes));
+        NodeUnregistration.remove(new RegisteredNode(new Node(1, "localhost", 9092), state, ""), () -> {
+            responses.remove().maybeThrow();
+            return null;
+        });
+    }
+
+    /// The node that is removed may be the controller, and then hands over to another one.
+    @Test
+    void aChangeOfTheControllerIsWaitedFor() throws Exception {
+        remove(State.UP, Errors.INVALID_REQUEST, Errors.NOT_CONTROLLER, Errors.NONE);
+
+        assertEquals(List.of(), List.copyOf(responses));
+    }
+
+    @Test
+    void aNodeThatAnEarlierAttemptHasRemovedIsRemoved() throws Exception {
+        remove(State.UP, Errors.NOT_CONTROLLER, Errors.BROKER_ID_NOT_REGISTERED);
+
+        assertEquals(List.of(), List.copyOf(responses));
+    }
+
+    @Test
+    void theRemovalOfAStoppedNodeFailsAtOnceWithoutAController() {
+        assertThrows(NotControllerException.class, () -> remove(State.FENCED, Errors.NOT_CONTROLLER));
+    }
+}
