@@ -49,7 +49,7 @@ final class DevCluster implements AutoCloseable {
         devProcess = ChildProcess.start("cluster " + port, home, command, Map.of("MILLRACE_AOT_AFTER", "3600"));
     }
 
-    /// Returns when clients can connect to all nodes.
+    /// Returns when clients can connect to all nodes, and any one of them may be killed.
     static DevCluster start(int nodes) {
         var cluster = new DevCluster(nodes);
         try {

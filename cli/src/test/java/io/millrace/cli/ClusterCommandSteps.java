@@ -64,11 +64,9 @@ public final class ClusterCommandSteps {
 
     /// All nodes are voters, one is the controller, and a new topic gets a replica on each.
     public void describesCluster(int nodes) {
-        until(
-                "every node voting",
-                () -> JsonTree.list(json("cluster", "describe", "--json"), "voters")
-                                .size()
-                        == nodes);
+        assertEquals(
+                nodes,
+                JsonTree.list(json("cluster", "describe", "--json"), "voters").size());
         var quorum = json("cluster", "quorum", "--json");
         assertEquals(json("cluster", "describe", "--json").get("controller"), quorum.get("leader"));
         assertEquals(nodes, JsonTree.objects(quorum, "nodes").size());

@@ -20,10 +20,11 @@ import picocli.CommandLine.Option;
         description = "Wait until another node may be stopped, for example in a rolling restart.",
         footer = {
             "",
-            "Waits until every node is up, every partition has a leader and all of its replicas in sync, and every voter",
-            "  has the newest metadata. Also waits for a node that does not accept connections yet.",
+            "Waits until every node is up, every partition has a leader and all of its replicas in sync, and the metadata",
+            "  quorum has all its voters, each with the newest metadata. Also waits for a node that does not accept",
+            "  connections yet.",
             "Gives up after --timeout, here 10 minutes by default: exit code 1, or 3 if no node could be reached.",
-            "JSON: {\"ready\",\"nodes\",\"down\":[],\"lateVoters\":[],",
+            "JSON: {\"ready\",\"nodes\",\"down\":[],\"lateVoters\":[],\"missingVoters\",",
             "  \"partitions\",\"offline\",\"underReplicated\",\"unreplicated\"}"
         })
 final class ClusterWait extends CliCommand {

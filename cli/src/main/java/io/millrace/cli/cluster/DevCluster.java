@@ -4,8 +4,10 @@ import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InterruptHandler;
+import io.millrace.model.VoterCount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,6 +39,8 @@ public final class DevCluster extends CliCommand {
     private static final int DEFAULT_NODES = 3;
     private static final int MAX_NODES = 9;
     private static final int MAX_PORT = 60_000;
+    private static final Duration VOTERS_TIMEOUT = Duration.ofMinutes(1);
+    private static final long POLL_INTERVAL_NS = Duration.ofMillis(200).toNanos();
 
     /// Cyan, yellow, magenta, green, blue.
     private static final int[] COLOURS = {36, 33, 35, 32, 34};
@@ -63,6 +70,7 @@ public final class DevCluster extends CliCommand {
         try (var _ = new InterruptHandler(() -> stop(nodes), Duration.ZERO)) {
             var exits = start(nodes, launcher, token);
             awaitReady(nodes, exits);
+            if (VoterCount.forNodes(nodes.size()) > 1) awaitVoters(nodes);
             summary(nodes).forEach(out()::println);
             out().flush();
             CompletableFuture.allOf(exits.toArray(CompletableFuture<?>[]::new)).join();
@@ -126,6 +134,25 @@ public final class DevCluster extends CliCommand {
         }
     }
 
+    /// Waits until the other nodes can elect a controller without the first one, which begins as the only voter.
+    private void awaitVoters(List<DevNode> nodes) throws Exception {
+        long deadlineNs = System.nanoTime() + VOTERS_TIMEOUT.toNanos();
+        try (var admin = ConnectionOptions.of(clientAddresses(nodes)).admin(context())) {
+            while (!isStopping && !RestartReadiness.check(admin).hasAllVoters()) {
+                if (System.nanoTime() - deadlineNs > 0) throw new TimeoutException("the metadata quorum lacks voters");
+                LockSupport.parkNanos(POLL_INTERVAL_NS);
+            }
+        } catch (ApiException | CommandException e) {
+            if (!isStopping)
+                noteWithCommand("it may be too early to kill a node: %s; see: millrace cluster wait"
+                        .formatted(ErrorExplanation.messageOf(e)));
+        }
+    }
+
+    private static String clientAddresses(List<DevNode> nodes) {
+        return String.join(",", nodes.stream().map(DevNode::clientAddress).toList());
+    }
+
     private void printLine(DevNode node, String line) {
         var prefix = "node " + node.number() + " |";
         int colour = COLOURS[node.number() % COLOURS.length];
@@ -146,8 +173,7 @@ public final class DevCluster extends CliCommand {
     private List<String> summary(List<DevNode> nodes) {
         var lines = new ArrayList<String>();
         lines.add("");
-        lines.add(CountFormat.format(nodes.size(), "node") + " ready for Kafka clients at "
-                + String.join(",", nodes.stream().map(DevNode::clientAddress).toList()));
+        lines.add(CountFormat.format(nodes.size(), "node") + " ready for Kafka clients at " + clientAddresses(nodes));
         for (var node : nodes) {
             lines.add("  node %d  %s  http://%s  pid %s"
                     .formatted(
@@ -163,7 +189,7 @@ public final class DevCluster extends CliCommand {
 
     /// Commands to try in another terminal. They bootstrap from all nodes, so they work after any node was killed.
     static List<String> suggestedCommands(List<DevNode> nodes) {
-        var all = String.join(",", nodes.stream().map(DevNode::clientAddress).toList());
+        var all = clientAddresses(nodes);
         var lines = new ArrayList<String>();
         if (!all.equals(ConnectionOptions.DEFAULT_BOOTSTRAP)) lines.add("export MILLRACE_BOOTSTRAP=" + all);
         lines.add("millrace produce greetings hello");

@@ -2,12 +2,14 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.Json;
+import io.millrace.cli.query.ClusterFeatures;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.NodeQueries.State;
 import io.millrace.cli.query.PartitionHealth;
 import io.millrace.cli.query.QuorumState;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.model.VoterCount;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,21 +19,29 @@ import org.jspecify.annotations.Nullable;
 
 /// Whether another node of a cluster may be stopped: all nodes are up, and have everything that the others have.
 ///
-/// @param nodes      the number of nodes
-/// @param down       the ids of nodes that are not up
-/// @param lateVoters the ids of voters without the newest metadata; null if there is no controller
-/// @param partitions the state of all partitions
+/// @param nodes         the number of nodes
+/// @param down          the ids of nodes that are not up
+/// @param lateVoters    the ids of voters without the newest metadata; null if there is no controller
+/// @param missingVoters how many nodes are still to become voters
+/// @param partitions    the state of all partitions
 record RestartReadiness(
-        int nodes, List<Integer> down, @Nullable List<Integer> lateVoters, PartitionHealth partitions) {
+        int nodes,
+        List<Integer> down,
+        @Nullable List<Integer> lateVoters,
+        int missingVoters,
+        PartitionHealth partitions) {
 
     static RestartReadiness check(Admin admin) throws Exception {
         var nodes = NodeQueries.describeAll(admin);
-        var lateVoters = QuorumState.describe(admin, QuorumState.SHORT_TIMEOUT)
-                .filter(quorum -> quorum.leaderId() >= 0)
-                .map(RestartReadiness::lateVoters)
-                .orElse(null);
+        var quorum = QuorumState.describe(admin, QuorumState.SHORT_TIMEOUT).filter(info -> info.leaderId() >= 0);
+        var lateVoters = quorum.map(RestartReadiness::lateVoters).orElse(null);
+        // The voters of Kafka do not follow the number of its brokers.
+        boolean isMillrace = ClusterFeatures.describe(admin).clusterLevels().isPresent();
+        int missingVoters = isMillrace && quorum.isPresent()
+                ? missingVoters(nodes, quorum.get().voters().size())
+                : 0;
         var partitions = PartitionHealth.of(TopicQueries.partitions(TopicQueries.describeAll(admin)));
-        return new RestartReadiness(nodes.size(), down(nodes), lateVoters, partitions);
+        return new RestartReadiness(nodes.size(), down(nodes), lateVoters, missingVoters, partitions);
     }
 
     /// The nodes that cannot take over from another one. A node that cannot write to its disk serves no producers.
@@ -42,12 +52,24 @@ record RestartReadiness(
                 .toList();
     }
 
+    /// Nodes become voters a moment after they have joined. Until then, the loss of one node can stop the quorum.
+    static int missingVoters(List<RegisteredNode> nodes, int voters) {
+        int candidates =
+                (int) nodes.stream().filter(node -> node.movesTo().isEmpty()).count();
+        return Math.max(0, VoterCount.forNodes(candidates) - voters);
+    }
+
     private static List<Integer> lateVoters(QuorumInfo quorum) {
         return quorum.voters().stream()
                 .filter(voter -> voter.logEndOffset() < quorum.highWatermark())
                 .map(QuorumInfo.ReplicaState::replicaId)
                 .sorted()
                 .toList();
+    }
+
+    /// Whether the metadata quorum has a leader and all the voters that it should have.
+    boolean hasAllVoters() {
+        return lateVoters != null && missingVoters == 0;
     }
 
     boolean isReady() {
@@ -60,6 +82,7 @@ record RestartReadiness(
         for (int node : down) obstacles.add("node " + node + " is not up");
         if (lateVoters == null) obstacles.add("there is no controller");
         else for (int voter : lateVoters) obstacles.add("voter " + voter + " does not have the newest metadata yet");
+        if (missingVoters > 0) obstacles.add(CountFormat.format(missingVoters, "voter") + " not added yet");
         if (partitions.offline() > 0) obstacles.add(CountFormat.format(partitions.offline(), "partition") + " offline");
         if (partitions.underReplicated() > 0)
             obstacles.add(CountFormat.format(partitions.underReplicated(), "partition") + " under-replicated");
@@ -72,6 +95,7 @@ record RestartReadiness(
                 "nodes", nodes,
                 "down", down,
                 "lateVoters", lateVoters,
+                "missingVoters", missingVoters,
                 "partitions", partitions.total(),
                 "offline", partitions.offline(),
                 "underReplicated", partitions.underReplicated(),

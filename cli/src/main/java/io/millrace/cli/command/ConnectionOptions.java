@@ -61,6 +61,13 @@ public final class ConnectionOptions {
     /// The user in the login module of `--command-config`; null if there is none, or the file was not read yet.
     private @Nullable String user;
 
+    /// The default options, for the nodes at these addresses.
+    public static ConnectionOptions of(String bootstrap) {
+        var options = new ConnectionOptions();
+        options.bootstrap = bootstrap;
+        return options;
+    }
+
     public Duration timeout() {
         return timeoutOr(DEFAULT_TIMEOUT);
     }

@@ -17,12 +17,12 @@ class RestartReadinessTest {
 
     @Test
     void anotherNodeMayBeStoppedWhenNothingIsMissing() {
-        assertTrue(new RestartReadiness(3, List.of(), List.of(), HEALTHY).isReady());
+        assertTrue(new RestartReadiness(3, List.of(), List.of(), 0, HEALTHY).isReady());
     }
 
     @Test
     void everythingThatIsMissingIsNamed() {
-        var restarting = new RestartReadiness(3, List.of(2), List.of(2), new PartitionHealth(22, 1, 12, 3));
+        var restarting = new RestartReadiness(3, List.of(2), List.of(2), 0, new PartitionHealth(22, 1, 12, 3));
         assertFalse(restarting.isReady());
         assertEquals(
                 List.of(
@@ -31,7 +31,8 @@ class RestartReadinessTest {
                         "1 partition offline",
                         "12 partitions under-replicated"),
                 restarting.obstacles());
-        assertEquals(List.of("there is no controller"), new RestartReadiness(3, List.of(), null, HEALTHY).obstacles());
+        assertEquals(
+                List.of("there is no controller"), new RestartReadiness(3, List.of(), null, 0, HEALTHY).obstacles());
     }
 
     @Test
@@ -41,5 +42,29 @@ class RestartReadinessTest {
             boolean isReady = state == State.UP || state == State.DRAINED;
             assertEquals(isReady ? List.of() : List.of(7), RestartReadiness.down(List.of(node)), state.name());
         }
+    }
+
+    /// The first node is the only voter for a moment after the third one has joined.
+    @Test
+    void nodesThatAreNotVotersYetAreWaitedFor() {
+        var three = List.of(node(1, ""), node(2, ""), node(3, ""));
+        int missing = RestartReadiness.missingVoters(three, 1);
+        var joined = new RestartReadiness(3, List.of(), List.of(), missing, HEALTHY);
+
+        assertEquals(List.of("2 voters not added yet"), joined.obstacles());
+        assertFalse(joined.hasAllVoters());
+        assertEquals(0, RestartReadiness.missingVoters(three, 3));
+    }
+
+    @Test
+    void aNodeThatIsBeingEmptiedDoesNotBecomeAVoter() {
+        var nodes = List.of(node(1, ""), node(2, ""), node(3, "any"));
+
+        assertEquals(0, RestartReadiness.missingVoters(nodes, 1));
+        assertEquals(0, RestartReadiness.missingVoters(nodes, 3));
+    }
+
+    private static RegisteredNode node(int id, String movesTo) {
+        return new RegisteredNode(new Node(id, "localhost", 9092), State.UP, "", false, movesTo, List.of());
     }
 }

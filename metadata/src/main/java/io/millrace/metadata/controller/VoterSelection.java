@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.placement.NodeSettings;
+import io.millrace.model.VoterCount;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -10,11 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Selects the voters of the metadata quorum: one in clusters of 1 or 2 nodes, three with 3 or 4 nodes, five with
-/// more.
-///
-/// The number is odd, because an even number tolerates no more failures than one voter less. The only exception is
-/// the moment in which a single voter hands over to another node.
+/// Selects the voters of the metadata quorum: as many as [VoterCount] says, except for the moment in which a
+/// single voter hands over to another node.
 public final class VoterSelection {
 
     private VoterSelection() {}
@@ -27,7 +25,7 @@ public final class VoterSelection {
     /// @param leader  the leader of the metadata log; always in the result
     public static List<Integer> select(ClusterImage image, List<Integer> current, int leader) {
         if (NodeSettings.of(image, leader).isEmptied()) return withSuccessor(image, current, leader);
-        int targetCount = targetCount((int) image.nodes().stream()
+        int targetCount = VoterCount.forNodes((int) image.nodes().stream()
                 .filter(node -> isCandidate(image, node.id()))
                 .count());
         var voters = new ArrayList<>(List.of(leader));
@@ -72,10 +70,5 @@ public final class VoterSelection {
                 .filter(node -> node.isActive() && !voters.contains(node.id()) && isCandidate(image, node.id()))
                 .min(Comparator.comparing((Node node) -> racks.contains(node.rack()))
                         .thenComparingInt(Node::id));
-    }
-
-    private static int targetCount(int nodes) {
-        if (nodes >= 5) return 5;
-        return nodes >= 3 ? 3 : 1;
     }
 }
