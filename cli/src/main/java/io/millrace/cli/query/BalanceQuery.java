@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
@@ -25,6 +26,9 @@ public final class BalanceQuery {
     /// The controller first asks all nodes, and waits up to five seconds for them.
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
+    private static final long RETRY_INTERVAL_NS = Duration.ofMillis(200).toNanos();
+
     private BalanceQuery() {}
 
     /// Asks one node for the plan.
@@ -37,8 +41,21 @@ public final class BalanceQuery {
 
     public static BalancePlan plan(Admin admin, PlanRequest request) throws Exception {
         var nodes = AdminCommand.await(admin.describeCluster().nodes());
-        return firstPlan(
-                nodes, node -> BalancePlanField.read(ask(admin, node, request).data()));
+        return awaitPlan(
+                nodes, node -> BalancePlanField.read(ask(admin, node, request).data()), ELECTION_TIMEOUT);
+    }
+
+    /// Asks again while no node has a plan, since the voters may be electing a controller.
+    static BalancePlan awaitPlan(Collection<Node> nodes, PlanSource source, Duration timeout) throws CommandException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            try {
+                return firstPlan(nodes, source);
+            } catch (CommandException e) {
+                if (System.nanoTime() - deadlineNs >= 0) throw e;
+            }
+            LockSupport.parkNanos(RETRY_INTERVAL_NS);
+        }
     }
 
     /// The cluster may still list a node that has just failed, so the others are asked, too.

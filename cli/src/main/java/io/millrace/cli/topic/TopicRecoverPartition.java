@@ -22,6 +22,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.ElectionNotNeededException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -93,16 +94,24 @@ final class TopicRecoverPartition extends AdminCommand {
         requireElectable(id, replicas, electionOrder.getFirst());
         confirmation.require(context(), confirmation(id, replicas));
         setOrder(admin, id, order, electionOrder);
-        var refusal = await(admin.electLeaders(ElectionType.UNCLEAN, Set.of(id)).partitions())
-                .getOrDefault(id, Optional.empty());
-        setOrder(admin, id, electionOrder, order);
-        if (refusal.orElse(null) instanceof ApiException e) throw e;
+        try {
+            elect(admin, id);
+        } finally {
+            setOrder(admin, id, electionOrder, order);
+        }
         int leader = Optional.ofNullable(describePartition(admin).leader())
                 .map(node -> node.id())
                 .orElse(-1);
         if (json) printJson(leader, replicas);
         else out().println("%s is led by node %d".formatted(id, leader));
         return ExitCode.OK;
+    }
+
+    /// An election that is not needed any more is no failure: the response to an earlier attempt may have been lost.
+    private static void elect(Admin admin, TopicPartition id) throws Exception {
+        var refusal = await(admin.electLeaders(ElectionType.UNCLEAN, Set.of(id)).partitions())
+                .getOrDefault(id, Optional.empty());
+        if (refusal.orElse(null) instanceof ApiException e && !(e instanceof ElectionNotNeededException)) throw e;
     }
 
     /// The replicas with the largest one first. The controller elects the first one that is up, which may have lost its

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.millrace.cli.command.CommandException;
 import io.millrace.model.balance.BalancePlan;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Node;
@@ -35,5 +37,17 @@ class BalanceQueryTest {
     private static Optional<BalancePlan> unlessFailed(Node node, Optional<BalancePlan> plan) throws IOException {
         if (node.id() == 1) throw new IOException("cannot connect to localhost:9092");
         return plan;
+    }
+
+    @Test
+    void anElectionIsWaitedFor() throws Exception {
+        var plan = new BalancePlan(true, 0, List.of());
+        var responses = new ArrayDeque<Optional<BalancePlan>>(List.of(Optional.empty(), Optional.of(plan)));
+
+        assertEquals(
+                plan,
+                BalanceQuery.awaitPlan(
+                        NODES, node -> node.id() == 1 ? Optional.empty() : responses.remove(), Duration.ofMinutes(1)));
+        assertThrows(CommandException.class, () -> BalanceQuery.awaitPlan(NODES, _ -> Optional.empty(), Duration.ZERO));
     }
 }
