@@ -218,12 +218,14 @@ def test(engine):
     pods[2].container.start()
     pods[2].await_ready()
     until("the third copy", lambda: client.copies("greetings") == {3})
+    client.millrace("cluster", "wait")
 
     # a restart removes nothing
     pods[1].stop()
     assert pods[1].has_logged("the node stays in the cluster"), "the hook has not asked the API"
     pods[1].container.start()
     pods[1].await_ready()
+    client.millrace("cluster", "wait")
 
     # without its disk, even the first pod joins the others
     pods[0].container.kill()

@@ -102,11 +102,17 @@ final class ClusterAdmin {
     /// node supports that.
     int controller() throws IOException {
         var metadata = anyMetadata();
-        int controller = quorumLeader().orElse(metadata.controllerId());
+        int controller = quorum().map(quorum -> quorum.leaderId()).orElse(metadata.controllerId());
         return nodeNumber(metadata, controller);
     }
 
-    private Optional<Integer> quorumLeader() {
+    /// Whether the metadata quorum survives the loss of a node. Nodes become voters a moment after they have joined.
+    boolean hasEnoughVoters() {
+        return nodes < 3
+                || quorum().filter(quorum -> quorum.currentVoters().size() >= 3).isPresent();
+    }
+
+    private Optional<DescribeQuorumResponseData.PartitionData> quorum() {
         var metadata = new DescribeQuorumRequestData.TopicData()
                 .setTopicName("__cluster_metadata")
                 .setPartitions(List.of(new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0)));
@@ -118,8 +124,7 @@ final class ClusterAdmin {
                         0,
                         new DescribeQuorumRequestData().setTopics(List.of(metadata)));
                 if (response.errorCode() == 0 && !response.topics().isEmpty()) {
-                    var partition = response.topics().getFirst().partitions().getFirst();
-                    return Optional.of(partition.leaderId());
+                    return Optional.of(response.topics().getFirst().partitions().getFirst());
                 }
             } catch (IOException e) {
                 // the node is down or does not support the request: try the next one

@@ -23,7 +23,8 @@ final class Main {
         var context = RunContext.of(options);
         var findings = context.findings();
         for (int node = 1; node <= options.nodes(); node++) context.nodes().start(node);
-        if (!ConditionWait.until(START_TIMEOUT, context.cluster()::isHealthy))
+        var cluster = context.cluster();
+        if (!ConditionWait.until(START_TIMEOUT, () -> cluster.isHealthy() && cluster.hasEnoughVoters()))
             throw new IOException("the cluster did not become ready");
 
         var probe = new OutageSummary("probe with a timeout of 1 s");
