@@ -115,7 +115,7 @@ final class LocalController {
     private void onProposalLost(ControllerTerm term, String why) {
         if (currentTerm != term) return;
         LOG.warn(
-                "proposals in term {} were lost: {}; continuing from the committed index {}",
+                "metadata changes of term {} were not committed, so their requests are refused: {}; continuing from index {}",
                 term.number(),
                 why,
                 committedImage.index());

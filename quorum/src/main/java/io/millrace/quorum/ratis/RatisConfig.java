@@ -68,8 +68,7 @@ final class RatisConfig {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(1000));
         // Allows going from one voter to three in one step: with two voters, either failure would stop the quorum.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
-        // A new voter has just loaded its Raft server, which on a busy machine responds later than the default of 0.9
-        // s.
+        // On a busy machine, a Raft server that has just started takes longer to respond than the default of 0.9 s.
         RaftServerConfigKeys.setStagingTimeout(properties, millis(5000));
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(30, TimeUnit.DAYS));
     }
