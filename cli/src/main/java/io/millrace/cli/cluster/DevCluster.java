@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,7 +34,8 @@ import picocli.CommandLine.Option;
             "",
             "Each node is a separate process. Kill one, and the others take over.",
             "Restart with the same --data to continue with the same cluster.",
-            "Clients connect to --port, --port + 2, ...; the ports in between are for traffic between nodes."
+            "Clients connect to --port, --port + 2, ...; the ports in between are for traffic between nodes.",
+            "HTTP is served on --port + 552, --port + 553, ..."
         })
 public final class DevCluster extends CliCommand {
 
@@ -138,7 +141,7 @@ public final class DevCluster extends CliCommand {
     private void awaitVoters(List<DevNode> nodes) throws Exception {
         long deadlineNs = System.nanoTime() + VOTERS_TIMEOUT.toNanos();
         try (var admin = ConnectionOptions.of(clientAddresses(nodes)).admin(context())) {
-            while (!isStopping && !RestartReadiness.check(admin).hasAllVoters()) {
+            while (!isStopping && !hasAllVoters(admin, nodes.size())) {
                 if (System.nanoTime() - deadlineNs > 0) throw new TimeoutException("the metadata quorum lacks voters");
                 LockSupport.parkNanos(POLL_INTERVAL_NS);
             }
@@ -146,6 +149,15 @@ public final class DevCluster extends CliCommand {
             if (!isStopping)
                 noteWithCommand("it may be too early to kill a node: %s; see: millrace cluster wait"
                         .formatted(ErrorExplanation.messageOf(e)));
+        }
+    }
+
+    private static boolean hasAllVoters(Admin admin, int nodes) throws Exception {
+        try {
+            var readiness = RestartReadiness.check(admin);
+            return readiness.nodes() >= nodes && readiness.hasAllVoters();
+        } catch (RetriableException _) {
+            return false;
         }
     }
 

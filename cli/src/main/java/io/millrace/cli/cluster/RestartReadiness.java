@@ -67,9 +67,9 @@ record RestartReadiness(
                 .toList();
     }
 
-    /// Whether the metadata quorum has a leader and all the voters that it should have.
+    /// Whether the metadata quorum has a leader and all the voters that it should have, with the newest metadata.
     boolean hasAllVoters() {
-        return lateVoters != null && missingVoters == 0;
+        return lateVoters != null && lateVoters.isEmpty() && missingVoters == 0;
     }
 
     boolean isReady() {
