@@ -83,6 +83,12 @@ public final class ClusterCommandSteps {
     /// A drained node leads no partitions, and leads them again after `--undo`.
     public void drainsNodeAndUndoesIt(int id) {
         long leads = JsonTree.number(node(id), "leads");
+        var planned = json("node", "drain", "" + id, "--dry-run", "--json");
+        assertEquals(List.of(), planned.get("keeps"));
+        var noPlace = run("node", "drain", "" + id, "--replicas", "--dry-run").exits(ExitCode.FAILED);
+        assertTrue(noPlace.err().contains("not possible: "), noPlace.err());
+        assertEquals("up", node(id).get("state"));
+
         run("node", "drain", "" + id).exits(ExitCode.OK);
         assertEquals("drained", node(id).get("state"));
         assertEquals(0L, node(id).get("leads"));
@@ -164,6 +170,10 @@ public final class ClusterCommandSteps {
 
     /// A cordoned node is listed as such, and gets no replicas of new topics.
     public void cordonsNodeAndUndoesIt(int id) {
+        var others = JsonTree.list(json("node", "cordon", "" + id, "--dry-run", "--json"), "otherNodes");
+        assertTrue(others.size() == 2 && !others.contains((long) id), others::toString);
+        assertEquals(false, node(id).get("cordoned"));
+
         run("node", "cordon", "" + id).exits(ExitCode.OK);
         until("node " + id + " cordoned", () -> Boolean.TRUE.equals(node(id).get("cordoned")));
         assertEquals("up", node(id).get("state"));

@@ -4,10 +4,14 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.query.NodeQueries;
+import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.NodeSettingChange;
+import io.millrace.cli.query.TopicQueries;
 import io.millrace.model.config.ServerSettings;
+import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// `millrace node cordon ID`: gives a node no new replicas.
@@ -17,21 +21,37 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "New topics and moved partitions go to other nodes. To undo this: millrace node uncordon ID",
-            "JSON: {\"node\",\"cordoned\"}"
+            "JSON: {\"node\",\"cordoned\"}; with --dry-run {\"node\",\"otherNodes\":[]}"
         })
 final class NodeCordon extends AdminCommand {
 
     @Parameters(paramLabel = "ID", description = "The node id.")
     private int id;
 
+    @Option(names = "--dry-run", description = "Show which nodes would get new replicas instead. Changes nothing.")
+    private boolean isDryRun;
+
     @Override
     public int execute(Admin admin) throws Exception {
-        var node = NodeQueries.find(NodeQueries.describeAll(admin), id);
+        var nodes = NodeQueries.describeAll(admin);
+        var node = NodeQueries.find(nodes, id);
+        if (isDryRun) return printDryRun(nodes);
         NodeSettingChange.set(admin, node, ServerSettings.CORDONED_LOG_DIRS, "*");
         if (json) print(Json.object("node", id, "cordoned", true));
         else
             out().println("node %d gets no new replicas; to undo this: %s"
                     .formatted(id, context().replaceProgramName("millrace node uncordon " + id)));
+        return ExitCode.OK;
+    }
+
+    private int printDryRun(List<RegisteredNode> nodes) {
+        var others = nodes.stream()
+                .filter(node -> node.id() != id && node.takesReplicas())
+                .map(RegisteredNode::id)
+                .toList();
+        if (json) print(Json.object("node", id, "otherNodes", others));
+        else if (others.isEmpty()) out().println("no node would get new replicas");
+        else out().println("new replicas would go to these nodes only: " + TopicQueries.formatIds(others));
         return ExitCode.OK;
     }
 }

@@ -36,7 +36,8 @@ import picocli.CommandLine.Parameters;
             "The node keeps running and replicating. No need to drain before a stop: it hands over by itself.",
             "With --replicas it also gives away its replicas, and stays in the cluster without any.",
             "Waits until it leads nothing. Exit code 1 if it still leads partitions without another in-sync replica.",
-            "JSON: {\"node\",\"drained\",\"leads\"}"
+            "JSON: {\"node\",\"drained\",\"leads\"}; with --dry-run {\"node\",\"leads\",\"keeps\":[]}, or with",
+            "  --replicas that of node remove"
         })
 final class NodeDrain extends AdminCommand {
 
@@ -52,10 +53,19 @@ final class NodeDrain extends AdminCommand {
     @Option(names = "--replicas", description = "Also move all its replicas to other nodes, and give it no new ones.")
     private boolean replicas;
 
+    @Option(names = "--dry-run", description = "Show what would move, and what prevents it. Changes nothing.")
+    private boolean isDryRun;
+
     /// A partition that the node still leads.
     ///
     /// @param isOnlyReplica whether it is the only replica
-    record LedPartition(TopicPartition partition, boolean isOnlyReplica) {}
+    /// @param isOnlyInSync  whether no other replica is in sync
+    record LedPartition(TopicPartition partition, boolean isOnlyReplica, boolean isOnlyInSync) {}
+
+    @Override
+    public void validate() throws CommandException {
+        if (isDryRun && undo) throw CommandException.usage("--undo has no --dry-run");
+    }
 
     @Override
     public int execute(Admin admin) throws Exception {
@@ -72,9 +82,11 @@ final class NodeDrain extends AdminCommand {
         }
         if (replicas) {
             var emptying = new NodeEmptying(this, admin, node, EmptyNode.ANY_NODE);
+            if (isDryRun) return emptying.printDryRun(emptying.plan());
             emptying.requirePossible(emptying.plan());
             emptying.run();
         }
+        if (isDryRun) return printDryRun(ledPartitions(admin));
         ConfigTarget.alter(
                 admin,
                 NodeQueries.configResource(id),
@@ -87,6 +99,22 @@ final class NodeDrain extends AdminCommand {
             out().println("node %d leads no partitions; to undo this: %s"
                     .formatted(id, context().replaceProgramName(undoCommand())));
         return ExitCode.OK;
+    }
+
+    private int printDryRun(List<LedPartition> led) {
+        var kept = led.stream().filter(LedPartition::isOnlyInSync).toList();
+        var names = kept.stream().map(one -> one.partition().toString()).toList();
+        if (json) print(Json.object("node", id, "leads", led.size(), "keeps", names));
+        else out().println(dryRunMessage(id, led.size(), kept));
+        return kept.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    /// Example: `node 1 would hand over 6 partitions, and still lead 1 without another replica in sync: orders-0`
+    static String dryRunMessage(int id, int ledCount, List<LedPartition> kept) {
+        var moved = "node %d would hand over %s".formatted(id, CountFormat.format(ledCount - kept.size(), "partition"));
+        if (kept.isEmpty()) return moved;
+        return "%s, and still lead %d without another replica in sync: %s"
+                .formatted(moved, kept.size(), joinNames(kept));
     }
 
     private String undoCommand() {
@@ -117,7 +145,8 @@ final class NodeDrain extends AdminCommand {
             for (var partition : topic.partitions()) {
                 if (!NodeQueries.isLeader(id, partition)) continue;
                 var name = new TopicPartition(topic.name(), partition.partition());
-                led.add(new LedPartition(name, partition.replicas().size() == 1));
+                led.add(new LedPartition(
+                        name, partition.replicas().size() == 1, partition.isr().size() == 1));
             }
         }
         return led;

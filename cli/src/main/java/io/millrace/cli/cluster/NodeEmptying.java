@@ -74,13 +74,17 @@ final class NodeEmptying {
                     "moves", moves.toJson(),
                     "obstacles", plan.obstacles()));
         } else {
-            command.out().println(plan.moves().isEmpty() ? "nothing to move" : "would make " + moves.summary());
+            var noMoves = plan.obstacles().isEmpty() ? "nothing to move" : "nothing can move";
+            command.out().println(plan.moves().isEmpty() ? noMoves : "would make " + moves.summary());
             if (!plan.moves().isEmpty()) {
                 command.out().println("");
                 command.print(moves.toTable());
                 moves.hiddenMoves().ifPresent(command::note);
             }
             moves.obstacles().forEach(why -> command.note("not possible: " + why));
+            if (!plan.obstacles().isEmpty())
+                command.noteWithCommand(
+                        "stopped, drained and cordoned nodes take no replicas; see: millrace node list");
         }
         return plan.obstacles().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }

@@ -6,11 +6,11 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/// The error message for a node that still leads partitions after a drain.
+/// The messages about partitions that a node leads in spite of a drain.
 class NodeDrainTest {
 
     private static NodeDrain.LedPartition led(String topic, boolean isAlone) {
-        return new NodeDrain.LedPartition(new TopicPartition(topic, 0), isAlone);
+        return new NodeDrain.LedPartition(new TopicPartition(topic, 0), isAlone, true);
     }
 
     @Test
@@ -22,5 +22,13 @@ class NodeDrainTest {
         assertEquals(
                 "node 1 stays drained, but still leads 1 partition; no other node has a replica of orders-0",
                 NodeDrain.notDrainedMessage(1, List.of(led("orders", true))));
+    }
+
+    @Test
+    void aDryRunNamesThePartitionsThatWouldStay() {
+        assertEquals("node 1 would hand over 7 partitions", NodeDrain.dryRunMessage(1, 7, List.of()));
+        assertEquals(
+                "node 1 would hand over 6 partitions, and still lead 1 without another replica in sync: orders-0",
+                NodeDrain.dryRunMessage(1, 7, List.of(led("orders", true))));
     }
 }
