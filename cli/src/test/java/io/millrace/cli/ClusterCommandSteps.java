@@ -151,6 +151,9 @@ public final class ClusterCommandSteps {
         until(
                 "a partition without a leader",
                 () -> partitions(kept.topic()).getFirst().get("leader") == null);
+        until(
+                "node " + kept.other() + " up",
+                () -> "up".equals(node(kept.other()).get("state")));
         var words = List.of("topic", "recover-partition", kept.topic(), "0");
         var asked = run(words.toArray(String[]::new)).exits(ExitCode.USAGE);
         assertTrue(asked.err().contains("add --yes"), asked.err());
