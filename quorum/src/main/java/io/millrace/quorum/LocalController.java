@@ -4,11 +4,12 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
-import io.millrace.metadata.controller.ControllerResult;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.quorum.MetadataLog.Lost;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,7 @@ final class LocalController {
     private void decide(ControllerTerm term, ControllerCommand command, Consumer<ControllerResponse> callback) {
         var result = controller.decide(term.uncommittedImage(), command, clock.wallMs());
         // propose even without records: a deposed controller that does not know it yet cannot commit the entry
-        if (!propose(term, result)) {
+        if (!propose(term, result.records())) {
             callback.accept(
                     new Refused(Errors.POLICY_VIOLATION, "Unable to perform excessively large batch operation."));
             return;
@@ -95,10 +96,16 @@ final class LocalController {
         term.respondWhenCommitted(result.response(), callback);
     }
 
-    /// Proposes the records of `result` as one entry. False if the entry would be too large; then nothing has
+    /// Appends an entry without records, if this node is the controller.
+    void appendEmptyEntry() {
+        var term = currentTerm;
+        if (term != null) propose(term, List.of());
+    }
+
+    /// Proposes `records` as one entry. False if the entry would be too large; then nothing has
     /// changed.
-    private boolean propose(ControllerTerm term, ControllerResult result) {
-        var entry = term.newEntry(result.records());
+    private boolean propose(ControllerTerm term, List<MetadataRecord> records) {
+        var entry = term.newEntry(records);
         byte[] bytes = entry.encode();
         if (bytes.length > log.maxEntryBytes()) return false;
         term.onProposed(entry);

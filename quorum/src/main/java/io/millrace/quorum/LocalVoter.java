@@ -38,6 +38,9 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     /// How often an incomplete log is tried again, which needs a snapshot of another voter.
     private static final long INCOMPLETE_LOG_DELAY_NS = 1_000_000_000L;
 
+    /// How long a log stays closed after it has found that this node is not a voter.
+    private static final long RESTART_DELAY_NS = 1_000_000_000L;
+
     /// Larger messages are snapshots, which take longer.
     private static final int LARGE_MESSAGE_BYTES = 1 << 20;
 
@@ -149,6 +152,22 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
         if (ended != null) closeLog(ended);
         openLog();
         return STARTED.duplicate();
+    }
+
+    /// Reopens the Raft log, which has stopped because this node is not in its voter set. The leader may be adding
+    /// this node just now, and then there is no majority without it. Only [VoterRetirement] ends a log for good.
+    /// Runs on the quorum loop.
+    void restartEndedLog() {
+        quorumLoop.schedule(RESTART_DELAY_NS, () -> {
+            var ended = isClosed ? null : detachEndedLog();
+            if (ended != null) context.storage().execute(() -> restart(ended));
+        });
+    }
+
+    private synchronized void restart(MetadataLog ended) {
+        if (!ended.equals(log)) return;
+        closeLog(ended);
+        openIfSpace();
     }
 
     /// Closes the Raft log after a failure: it would stay the leader, although it can write nothing. Runs on the
@@ -312,11 +331,16 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
         context.storage().execute(() -> {
             deleteLog();
             try {
-                quorumLoop.execute(retirement::onRetired);
+                quorumLoop.execute(this::onLogDeleted);
             } catch (RejectedExecutionException e) {
                 LOG.debug("this node stopped while it deleted its metadata log", e);
             }
         });
+    }
+
+    private void onLogDeleted() {
+        quorum.detachLog(); // one that was being restarted
+        retirement.onRetired();
     }
 
     /// Deletes the Raft log. If it stayed, the node could vote again after a restart although it is not a voter.

@@ -111,7 +111,8 @@ public interface MetadataLog extends AutoCloseable {
     Promise<Outcome> propose(byte[] entry, Executor loop);
 
     /// Replaces the set of voters. Only the leader can do so. New voters must have opened their logs before; they
-    /// catch up before they count towards the majority.
+    /// catch up before they count towards the majority. The change may not complete before another entry is
+    /// proposed.
     ///
     /// @param loop the executor on which the promise completes
     Promise<Outcome> changeVoters(List<Integer> nodes, Executor loop);

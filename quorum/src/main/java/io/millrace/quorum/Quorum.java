@@ -354,6 +354,9 @@ public final class Quorum implements AutoCloseable {
         public void onRemovedFromVoters() {
             LOG.info("the other voters have removed this node from the quorum");
             onLeadershipLost();
+            runOnQuorumLoop(() -> {
+                if (peers != null) peers.onRemovedFromVoters();
+            });
         }
     }
 

@@ -236,6 +236,11 @@ public final class QuorumPeers {
         if (isDiskFull) localVoter.reopenLog();
     }
 
+    /// The Raft log of this node has stopped, because this node is not in its voter set.
+    void onRemovedFromVoters() {
+        localVoter.restartEndedLog();
+    }
+
     /// The id of the controller, -1 when unknown.
     int controllerId() {
         return controllerLocator.controllerId();

@@ -114,12 +114,24 @@ final class VoterReconfiguration {
     }
 
     private void changeVoters(List<Integer> current, List<Integer> wanted) {
-        log.changeVoters(wanted, quorumLoop).thenAccept(outcome -> {
+        var change = log.changeVoters(wanted, quorumLoop);
+        appendEntriesUntilDone(change);
+        change.thenAccept(outcome -> {
             switch (outcome) {
                 case MetadataLog.Committed _ -> LOG.info("changed the voters to {}, from {}", wanted, current);
                 case MetadataLog.Lost(var why) -> LOG.info("cannot change the voters to {} now: {}", wanted, why);
             }
             finishLater();
+        });
+    }
+
+    /// The leader learns that a new voter has caught up only when that voter acknowledges an entry. One that has
+    /// all entries already, from an earlier attempt, would never count in an idle cluster.
+    private void appendEntriesUntilDone(Promise<MetadataLog.Outcome> change) {
+        quorumLoop.schedule(RETRY_DELAY_NS, () -> {
+            if (change.isDone()) return;
+            localController.appendEmptyEntry();
+            appendEntriesUntilDone(change);
         });
     }
 

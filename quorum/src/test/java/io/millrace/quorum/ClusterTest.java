@@ -5,10 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
+import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
+import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
+import io.millrace.metadata.controller.ConfigCommand.Op;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -193,6 +198,21 @@ class ClusterTest {
         nodes.add(new QuorumNode(4, dir.resolve("4"), key, nodes.getFirst()).register());
         await(() -> nodes.getFirst().quorum.image().properties().voters().equals(List.of(1, 2, 4)));
         create(dismissed, "after");
+    }
+
+    /// The leader may have added it in the same moment, and would have no majority without it.
+    @Test
+    void aLogThatHasStoppedByItselfIsReopened() throws Exception {
+        begin(3);
+        await(() -> nodes.getFirst().leads());
+        var dismissed = nodes.get(1);
+        var emptying =
+                new ConfigEdits(ConfigResource.broker(3), List.of(new ConfigEdit("replicas.move.to", Op.SET, "any")));
+
+        nodes.getFirst().submit(new AlterConfigs(List.of(emptying), false));
+
+        await(dismissed::hasEnded);
+        await(dismissed::runsLog);
     }
 
     private void begin(int count) throws Exception {

@@ -58,7 +58,7 @@ class PeerChannelsTest {
         }
     }
 
-    private static RpcChannelFactory factory(EventLoopGroup loops) {
+    static RpcChannelFactory factory(EventLoopGroup loops) {
         var self = new PeerIdentity(1, "one", new HostPort("127.0.0.1", 1));
         return new RpcChannelFactory(loops, ClusterKey.random(new SecureRandom()), () -> self);
     }

@@ -123,6 +123,13 @@ final class QuorumNode implements AutoCloseable {
         return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
+    /// Whether it has a Raft log that is open and has not stopped.
+    boolean runsLog() throws Exception {
+        var result = new CompletableFuture<Boolean>();
+        loops.get(0).execute(() -> result.complete(quorum.state() != null && !quorum.hasEnded()));
+        return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    }
+
     /// Pauses the event loop until the latch is counted down.
     CountDownLatch pause() {
         var resume = new CountDownLatch(1);

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -26,6 +27,7 @@ final class RatisVoters implements VotersEnvironment {
     private final StorageFactory storageFactory;
     private final Map<Integer, MetadataLog> logs = new ConcurrentHashMap<>();
     private final Set<Integer> isolatedNodes = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger undeliveredCount = new AtomicInteger();
     private volatile long responseDelayNs;
 
     /// Opens the storage of a node.
@@ -60,6 +62,11 @@ final class RatisVoters implements VotersEnvironment {
         }
     }
 
+    /// The number of messages to nodes that do not exist.
+    int undeliveredCount() {
+        return undeliveredCount.get();
+    }
+
     /// Delays all later responses.
     void delayResponses(int ms) {
         responseDelayNs = TimeUnit.MILLISECONDS.toNanos(ms);
@@ -70,7 +77,10 @@ final class RatisVoters implements VotersEnvironment {
             @Override
             public ByteBuffer send(int to, ByteBuffer message) throws IOException {
                 var receiver = logs.get(to);
-                if (receiver == null) throw new IOException("there is no node " + to);
+                if (receiver == null) {
+                    undeliveredCount.incrementAndGet();
+                    throw new IOException("there is no node " + to);
+                }
                 checkConnected(node, to);
                 var response = responseOf(receiver, message);
                 long arrivesNs = System.nanoTime() + responseDelayNs;

@@ -1,10 +1,14 @@
 package io.millrace.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,5 +66,42 @@ class RatisVotersTest extends VotersContract {
             return ++looks[0] == 20;
         });
         voters.delayResponses(0);
+    }
+
+    /// The change fails after five seconds.
+    @Test
+    void aSnapshotIsNotRetriedWithoutAPause() throws IOException {
+        try (var group = new VoterGroup(voters)) {
+            group.start(List.of(1));
+            group.commit("in the snapshot");
+            group.restart();
+
+            var change = group.leader().log().changeVoters(List.of(1, 2), voters);
+            voters.runUntil(change::isDone);
+
+            int attempts = voters.undeliveredCount();
+            assertTrue(attempts > 0 && attempts < 500, attempts + " attempts");
+        }
+    }
+
+    /// Its successor recovers from the same files.
+    @Test
+    void aLogThatStopsByItselfHasReleasedItsFilesWhenItIsClosed() throws IOException {
+        three();
+        var leader = leader();
+        var removed = followersOf(leader).getFirst();
+        var change = leader.log().changeVoters(List.of(leader.node()), voters);
+        voters.runUntil(() -> change.isDone() && removed.log().hasEnded());
+
+        removed.log().close();
+
+        try (var files = Files.walk(dir.resolve("node-" + removed.node()))) {
+            for (var lockFile :
+                    files.filter(file -> file.endsWith("in_use.lock")).toList()) {
+                try (var channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
+                    assertNotNull(channel.tryLock());
+                }
+            }
+        }
     }
 }

@@ -24,6 +24,7 @@ public final class SimulatedMetadataLog implements MetadataLog {
         private final List<byte[]> entries = new ArrayList<>();
         private final List<SimulatedMetadataLog> logs = new ArrayList<>();
         private final ArrayDeque<PendingProposal> pendingProposals = new ArrayDeque<>();
+        private final ArrayDeque<PendingProposal> voterChanges = new ArrayDeque<>();
         private @Nullable SimulatedMetadataLog leader;
         private byte[] snapshot = new byte[0];
         private long snapshotIndex;
@@ -93,6 +94,7 @@ public final class SimulatedMetadataLog implements MetadataLog {
             } else {
                 entries.add(next.entry().bytes());
                 long index = entries.size();
+                while (!voterChanges.isEmpty()) lose(voterChanges.remove(), "changes of the voters are not simulated");
                 next.loop().execute(() -> next.promise().complete(new Committed(index)));
                 for (var log : List.copyOf(logs)) log.readOn();
             }
@@ -191,10 +193,13 @@ public final class SimulatedMetadataLog implements MetadataLog {
         return promise;
     }
 
-    /// Every node with an open log is a voter here.
+    /// Every node with an open log stays a voter here. As with Ratis in the worst case, the outcome comes with the
+    /// next entry.
     @Override
     public Promise<Outcome> changeVoters(List<Integer> nodes, Executor loop) {
-        return Promise.completed(new Lost("changes of the voters are not simulated"));
+        var outcome = new Promise<Outcome>();
+        agreement.voterChanges.add(new Agreement.PendingProposal(() -> new byte[0], outcome, loop));
+        return outcome;
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -36,6 +37,8 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.FileUtils;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.VersionInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +58,9 @@ public final class RatisMetadataLog implements MetadataLog {
 
     private static final int MAX_WAITING_PROPOSALS = 4096;
     private static final long TRANSFER_TIMEOUT_MS = 1_000;
+
+    private static final TimeDuration SHUTDOWN_POLL_INTERVAL = TimeDuration.valueOf(20, TimeUnit.MILLISECONDS);
+    private static final int MAX_SHUTDOWN_POLLS = 500;
 
     static {
         // Nobody reads the metrics of Ratis. Without a registered reporter it would register its own, which
@@ -306,6 +312,7 @@ public final class RatisMetadataLog implements MetadataLog {
     public ByteBuffer handleMessage(ByteBuffer message) throws IOException {
         if (message.hasRemaining() && message.get(message.position()) == RatisSnapshotTransfer.REQUEST)
             return RatisSnapshotTransfer.respond(running(), groupId, files, message.position(message.position() + 1));
+        if (hasEnded()) throw new IOException("the metadata log in " + dir + " has stopped");
         return RatisRpc.handle(running(), message);
     }
 
@@ -378,8 +385,23 @@ public final class RatisMetadataLog implements MetadataLog {
         if (running == null) return;
         var known = stateMachine;
         if (known != null) known.expectClose();
+        awaitOwnShutdown(running);
         closeServer(running);
         LOG.info("metadata log in {} closed", dir);
+    }
+
+    /// Closing the server does not wait for a shutdown that Ratis has begun by itself, and which still writes to
+    /// the files.
+    private void awaitOwnShutdown(RaftServer running) {
+        try {
+            var info = running.getDivision(groupId).getInfo();
+            for (int i = 0; i < MAX_SHUTDOWN_POLLS && info.getLifeCycleState() == LifeCycle.State.CLOSING; i++)
+                SHUTDOWN_POLL_INTERVAL.sleep();
+        } catch (IOException e) {
+            LOG.debug("Ratis does not know the metadata log in {} any more", dir, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static void closeServer(RaftServer running) {

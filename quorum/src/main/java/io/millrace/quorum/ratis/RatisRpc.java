@@ -2,10 +2,12 @@ package io.millrace.quorum.ratis;
 
 import io.millrace.quorum.RaftTransport;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.ClientFactory;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.Parameters;
@@ -29,6 +31,8 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.TimeDuration;
 
 /// Connects Ratis to the [RaftTransport] of this node: sends the messages of Ratis, with one byte before each that
 /// identifies its type. It has no port and no threads of its own.
@@ -38,6 +42,8 @@ public final class RatisRpc implements RpcType {
 
     private static final String TRANSPORT_KEY = "millrace.transport";
     private static final String CONTACT_TIMES_KEY = "millrace.contact-times";
+
+    private static final TimeDuration SNAPSHOT_RETRY_BACKOFF = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
 
     // The types of messages:
     private static final byte APPEND = 1;
@@ -133,7 +139,21 @@ public final class RatisRpc implements RpcType {
 
         @Override
         public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-            return send(SNAPSHOT, request.getServerRequest(), request, InstallSnapshotReplyProto.parser());
+            try {
+                return send(SNAPSHOT, request.getServerRequest(), request, InstallSnapshotReplyProto.parser());
+            } catch (IOException e) {
+                backOff(); // Ratis retries a snapshot without a pause
+                throw e;
+            }
+        }
+
+        private static void backOff() throws InterruptedIOException {
+            try {
+                SNAPSHOT_RETRY_BACKOFF.sleep();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw IOUtils.toInterruptedIOException("interrupted before the retry of a snapshot", e);
+            }
         }
 
         @Override
