@@ -90,7 +90,11 @@ public final class NodeRemoval {
         // the voters are not known before their first change is complete: this node may be the only one
         var voters = image.properties().voters();
         boolean mayBeVoter = voters.isEmpty() || voters.contains(id);
-        if (!isEmptied || replicas > 0 || mayBeVoter)
+        if (isEmptied && replicas == 0 && mayBeVoter)
+            return rejected(
+                    "Node %1$d is empty, but still a voter of the metadata quorum; another running node has to take its place. Then type `millrace node remove %1$d` again."
+                            .formatted(id));
+        if (!isEmptied || replicas > 0)
             return rejected(
                     "Node %1$d is still running, and has %2$d replicas; to move them to other nodes and then remove it, type `millrace node remove %1$d`."
                             .formatted(id, replicas));

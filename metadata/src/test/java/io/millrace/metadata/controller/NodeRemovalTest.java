@@ -188,7 +188,8 @@ class NodeRemovalTest {
                 new ReassignPartitions(List.of(new Reassignment(new TopicPartitionRef("orders", 0), List.of(3, 2)))));
         cluster.changeIsr("orders", 1, 2, 3);
         assertEquals(List.of(3, 2), cluster.state("orders").replicas());
-        assertInstanceOf(Refused.class, remove(1), "it still votes");
+        var message = assertInstanceOf(Refused.class, remove(1)).message();
+        assertTrue(message.startsWith("Node 1 is empty, but still a voter"), message);
 
         cluster.execute(new SetVoters(List.of(2)));
         assertEquals(new Done(), remove(1));
