@@ -4,13 +4,14 @@ import io.millrace.model.config.HostPort;
 import io.millrace.rpc.ClusterKey;
 import java.util.Optional;
 
-/// The options `--join` and `--token`, which a node needs at its first start only.
+/// The options `--join`, `--token` and `--new-cluster`, which a node needs at its first start only.
 ///
 /// @param memberAddress the address of a cluster member for other nodes; empty for a node that starts a new
 ///                      cluster
 /// @param key           the cluster's key; always present with `memberAddress`. A new cluster without one
 ///                      generates it
-record JoinOptions(Optional<HostPort> memberAddress, Optional<ClusterKey> key) {
+/// @param isNewCluster  whether the operator has said that a node without data begins a new cluster
+record JoinOptions(Optional<HostPort> memberAddress, Optional<ClusterKey> key, boolean isNewCluster) {
 
-    static final JoinOptions NONE = new JoinOptions(Optional.empty(), Optional.empty());
+    static final JoinOptions NONE = new JoinOptions(Optional.empty(), Optional.empty(), false);
 }

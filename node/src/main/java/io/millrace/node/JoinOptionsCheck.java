@@ -38,7 +38,7 @@ final class JoinOptionsCheck {
 
     /// Empty if there is no token: nobody who wants to join a cluster omits both options.
     static String newClusterWarning(Path dataDir, JoinOptions options) {
-        if (options.key().isEmpty()) return "";
+        if (options.key().isEmpty() || options.isNewCluster()) return "";
         return "this node begins a new cluster with the given token, because there is no --join; to join an existing cluster instead, stop this node, delete %s, and start it with --join HOST:PORT"
                 .formatted(dataDir);
     }

@@ -33,6 +33,7 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
     static final String INSECURE = "--insecure";
     private static final String ADVERTISE = "--advertise";
     private static final String JOIN = "--join";
+    private static final String NEW_CLUSTER = "--new-cluster";
     private static final String TOKEN = "--token";
 
     /// The listener of `--listen` and `--advertise`. Without `--insecure`, other machines can only reach the
@@ -68,13 +69,14 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
     static final String HELP = """
             Usage: millrace start [--join HOST:PORT --token TOKEN] [--data DIR] [--listen HOST:PORT]
                                   [--advertise HOST:PORT] [--cluster HOST:PORT] [--http HOST:PORT] [--rack RACK]
-                                  [--config FILE]... [--set KEY=VALUE]... [--insecure]
+                                  [--config FILE]... [--set KEY=VALUE]... [--insecure] [--new-cluster]
             Start a node: broker and metadata quorum in one process. The first node starts a new cluster; `millrace
             cluster invite` prints the command that adds another.
 
               --join HOST:PORT       Join the cluster of this node; give its address for other nodes (port 9093).
               --token TOKEN          The cluster's key, for a node's first start. Or set MILLRACE_TOKEN.
 
+              --new-cluster          With a token: this is the first node, and --join is left out on purpose.
               --data DIR             Where data is kept (default: ./data).
               --listen HOST:PORT     Where Kafka clients connect (default: 127.0.0.1:9092). Port 0: any free port.
                                      If other machines can connect there, clients log in over TLS: the first
@@ -111,7 +113,7 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
             int equals = argument.startsWith("--") ? argument.indexOf('=') : -1;
             var option = equals < 0 ? argument : argument.substring(0, equals);
             if (!isKnown(option)) throw unknownOption(argument, option);
-            if (option.equals(INSECURE)) options.add(option, "");
+            if (option.equals(INSECURE) || option.equals(NEW_CLUSTER)) options.add(option, "");
             else options.add(option, equals < 0 ? requiredValue(option, remaining) : argument.substring(equals + 1));
         }
         if (options.otherOptions.containsKey(DATA) && options.hasSeveralLogDirs())
@@ -230,13 +232,16 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
         var token = Optional.ofNullable(otherOptions.get(TOKEN))
                 .or(() -> Optional.ofNullable(environment.get(TOKEN_VARIABLE)));
         var join = otherOptions.get(JOIN);
+        boolean isNewCluster = otherOptions.containsKey(NEW_CLUSTER);
+        if (join != null && isNewCluster) throw usageError("--join and --new-cluster exclude each other;");
         if (join != null && token.isEmpty())
             throw StartupException.usage(
                     "--join needs the cluster's --token: `millrace cluster invite` on one of its nodes prints the"
                             + " whole command");
         try {
             var key = token.map(ClusterKey::parse);
-            return new JoinOptions(join == null ? Optional.empty() : Optional.of(HostPort.parse(join)), key);
+            return new JoinOptions(
+                    join == null ? Optional.empty() : Optional.of(HostPort.parse(join)), key, isNewCluster);
         } catch (IllegalArgumentException e) {
             throw StartupException.usage(
                     "%s %s".formatted(join == null ? "--token" : "--join or --token", e.getMessage()), e);
@@ -244,7 +249,8 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
     }
 
     private static boolean isKnown(String option) {
-        return List.of(CONFIG, SET, JOIN, TOKEN).contains(option) || SETTINGS_BY_OPTION.containsKey(option);
+        return List.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER).contains(option)
+                || SETTINGS_BY_OPTION.containsKey(option);
     }
 
     private void add(String option, String value) throws StartupException {
@@ -266,7 +272,8 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
     }
 
     private static String suggestion(String option) {
-        var names = Stream.concat(Stream.of(CONFIG, SET, JOIN, TOKEN), SETTINGS_BY_OPTION.keySet().stream())
+        var names = Stream.concat(
+                        Stream.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER), SETTINGS_BY_OPTION.keySet().stream())
                 .map(known -> known.substring(2))
                 .toList();
         var nearest = SpellingSuggestion.suggest(option.replaceFirst("^-+", ""), names);

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -88,9 +89,21 @@ class JoinOptionsCheckTest {
     }
 
     @Test
+    void aNewClusterThatIsIntendedGetsNoWarning() throws StartupException {
+        var environment = Map.of("MILLRACE_TOKEN", "ab".repeat(32));
+        var options = StartOptions.parse(List.of("--new-cluster")).joinOptions(environment);
+        assertEquals("", JoinOptionsCheck.newClusterWarning(dir, options));
+
+        var both = StartOptions.parse(List.of("--new-cluster", "--join", "127.0.0.1:9093"));
+        var refused = assertThrows(StartupException.class, () -> both.joinOptions(environment));
+        assertTrue(String.valueOf(refused.getMessage()).contains("exclude each other"), refused::toString);
+    }
+
+    @Test
     void aNewClusterWithAGivenTokenMayBeAMistake() {
         assertEquals("", JoinOptionsCheck.newClusterWarning(dir, JoinOptions.NONE));
-        var warning = JoinOptionsCheck.newClusterWarning(dir, new JoinOptions(Optional.empty(), Optional.of(key)));
+        var warning =
+                JoinOptionsCheck.newClusterWarning(dir, new JoinOptions(Optional.empty(), Optional.of(key), false));
         assertTrue(warning.contains("begins a new cluster"), warning);
         assertTrue(warning.contains("delete " + dir), warning);
     }
@@ -116,7 +129,7 @@ class JoinOptionsCheckTest {
 
     private NodeCredentials start() throws Exception {
         var texts = Map.of("log.dirs", dir.toString(), "listeners", "PLAINTEXT://127.0.0.1:0");
-        var options = new JoinOptions(Optional.of(address), Optional.of(key));
+        var options = new JoinOptions(Optional.of(address), Optional.of(key), false);
         return NodeCredentials.loadOrCreate(NodeConfig.of(texts), options, new LocalDisk(), clock);
     }
 

@@ -85,7 +85,7 @@ class NodeCredentialsTest {
         Files.writeString(dir.resolve("cluster.nodes"), "1 10.0.0.1:9093\n2 10.0.0.2:9093\n");
         assertTrue(refusal(JoinOptions.NONE).contains("start once with --token"));
         assertFalse(Files.exists(dir.resolve("cluster.key")));
-        var replaced = load(new JoinOptions(Optional.empty(), Optional.of(key)));
+        var replaced = load(new JoinOptions(Optional.empty(), Optional.of(key), false));
         assertEquals(new ClusterKeyFile(key, false, 1), replaced.keyFile());
     }
 

@@ -30,8 +30,6 @@ final class DevNode {
     /// Part of the line that a node prints when it is ready. The indented lines after it are not forwarded.
     private static final String READY_MESSAGE = " is ready for Kafka clients ";
 
-    /// Part of the warning of a first node that has a token but no `--join`. Here that is intended.
-    private static final String NEW_CLUSTER_WARNING = " begins a new cluster with the given token";
     /// Makes nodes ignore Ctrl-C, which the terminal sends to all its processes. [DevCluster] stops them in order.
     private static final List<String> IGNORE_CTRL_C = List.of("/bin/sh", "-c", "trap '' INT HUP; exec \"$0\" \"$@\"");
 
@@ -108,7 +106,7 @@ final class DevNode {
         var command = new ArrayList<>(IGNORE_CTRL_C);
         command.add(launcher.toString());
         command.addAll(startArguments());
-        if (previous != null) command.addAll(List.of("--join", previous.peerAddress()));
+        command.addAll(previous == null ? List.of("--new-cluster") : List.of("--join", previous.peerAddress()));
         var builder = new ProcessBuilder(command);
         builder.environment().put("MILLRACE_TOKEN", token);
         // If there is no AOT cache yet, only the first node's launcher creates one, for all nodes.
@@ -116,10 +114,7 @@ final class DevNode {
         var started = builder.start();
         process = started;
         started.getOutputStream().close();
-        Thread.ofVirtual()
-                .start(() -> forwardLines(started.getErrorStream(), line -> {
-                    if (!line.contains(NEW_CLUSTER_WARNING)) output.accept(line);
-                }));
+        Thread.ofVirtual().start(() -> forwardLines(started.getErrorStream(), output));
         Thread.ofVirtual()
                 .start(() -> forwardLines(started.getInputStream(), line -> {
                     if (!line.startsWith(" ")) output.accept(line);
