@@ -10,6 +10,7 @@ import io.millrace.cli.command.Json;
 import io.millrace.cli.query.BalanceQuery;
 import io.millrace.cli.query.ClusterFeatures;
 import io.millrace.cli.query.NodeContents;
+import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.NodeSettingChange;
 import io.millrace.model.balance.BalancePlan;
@@ -64,7 +65,7 @@ final class NodeEmptying {
     /// Shows what would move, and what prevents it.
     ///
     /// @return the exit code of a dry run
-    int printDryRun(BalancePlan plan) {
+    int printDryRun(BalancePlan plan) throws Exception {
         var moves = new PlannedMoves(plan);
         if (command.json) {
             command.print(Json.object(
@@ -82,11 +83,17 @@ final class NodeEmptying {
                 moves.hiddenMoves().ifPresent(command::note);
             }
             moves.obstacles().forEach(why -> command.note("not possible: " + why));
-            if (!plan.obstacles().isEmpty())
+            if (!plan.obstacles().isEmpty() && isAnotherNodeUnavailable())
                 command.noteWithCommand(
                         "stopped, drained and cordoned nodes take no replicas; see: millrace node list");
         }
         return plan.obstacles().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private boolean isAnotherNodeUnavailable() throws Exception {
+        return NodeQueries.describeAll(admin).stream()
+                .filter(other -> other.id() != node.id())
+                .anyMatch(other -> !other.takesReplicas() || other.state() == NodeQueries.State.DRAINED);
     }
 
     /// Fails if replicas would stay on the node. Nothing is changed then.

@@ -56,6 +56,7 @@ final class KafkaToolHints {
             entry("txn find-hanging", "use hanging."),
             entry("txn describe-producers", "use producers."),
             entry("txn forceTerminateTransaction", "use fence."),
+            entry("reset-offsets --dry-run", "this is the default, without --execute."),
             entry("balance --dry-run", "this is the default, without --now."),
             entry("--all-topics", "this is the default, when no topic is named."),
             entry("--files", "pass FILE without a flag."),
@@ -68,8 +69,6 @@ final class KafkaToolHints {
     static Optional<String> hintFor(CommandSpec command, String word) {
         var hint = Optional.ofNullable(HINTS.get(command.name() + " " + word));
         if (!word.startsWith("--")) return hint;
-        if (word.equals("--dry-run") && command.findOption("--execute") != null)
-            return Optional.of("this is the default, without --execute.");
         return hint.or(() -> Optional.ofNullable(HINTS.get(word)))
                 .or(() -> asCommand(command, word.substring(2)))
                 .or(() -> asArgument(command, word.substring(2)));

@@ -94,10 +94,9 @@ final class TopicRecoverPartition extends AdminCommand {
         requireElectable(id, replicas, electionOrder.getFirst());
         confirmation.require(context(), confirmation(id, replicas));
         setOrder(admin, id, order, electionOrder);
-        try {
+        AutoCloseable originalOrder = () -> setOrder(admin, id, electionOrder, order);
+        try (originalOrder) {
             elect(admin, id);
-        } finally {
-            setOrder(admin, id, electionOrder, order);
         }
         int leader = Optional.ofNullable(describePartition(admin).leader())
                 .map(node -> node.id())
