@@ -51,6 +51,9 @@ public final class Quorum implements AutoCloseable {
     /// The Raft log that [#close] has to close.
     private volatile @Nullable MetadataLog open;
 
+    /// Whether [#close] has begun. A log that another thread is opening then is closed by that thread.
+    private volatile boolean isClosing;
+
     // Accessed on the quorum loop only:
     private @Nullable LocalLog localLog;
 
@@ -237,11 +240,6 @@ public final class Quorum implements AutoCloseable {
         return localLog == null ? null : localLog.log().state();
     }
 
-    /// Whether this node's own Raft log has stopped by itself. Runs on the quorum loop.
-    boolean hasEnded() {
-        return localLog != null && localLog.log().hasEnded();
-    }
-
     /// Opens `log` and makes this node a voter with it. Reads the log to its end, so it must not be called on an
     /// event loop.
     void attachLog(MetadataLog log) throws IOException {
@@ -249,6 +247,7 @@ public final class Quorum implements AutoCloseable {
                 log, new LocalController(log, controller, quorumLoop, clock, this::publish), new RecentEntries());
         log.start(new MetadataLoader(new LogListener(opened)));
         open = log;
+        if (isClosing) log.close();
     }
 
     /// Detaches the Raft log, because this node is not a voter any more. The caller has to close the log.
@@ -269,6 +268,7 @@ public final class Quorum implements AutoCloseable {
     /// Closes the quorum. Pending commands are refused; promises of [#imageAfter] never complete.
     @Override
     public void close() {
+        isClosing = true;
         var log = open;
         if (log != null) log.close();
         ready.completeExceptionally(new IOException("the metadata log is closed"));

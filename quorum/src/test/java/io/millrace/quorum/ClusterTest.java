@@ -194,7 +194,6 @@ class ClusterTest {
         assertInstanceOf(ControllerResponse.Done.class, nodes.getFirst().submit(new UnregisterNode(removed.id)));
         await(() -> nodes.getFirst().quorum.image().properties().voters().size() == 1);
         var dismissed = nodes.getLast();
-        await(dismissed::hasEnded);
         nodes.add(new QuorumNode(4, dir.resolve("4"), key, nodes.getFirst()).register());
         await(() -> nodes.getFirst().quorum.image().properties().voters().equals(List.of(1, 2, 4)));
         create(dismissed, "after");
@@ -206,13 +205,17 @@ class ClusterTest {
         begin(3);
         await(() -> nodes.getFirst().leads());
         var dismissed = nodes.get(1);
+        await(() -> dismissed.recentEntries().isPresent());
+        var ofFirstLog = dismissed.recentEntries().orElseThrow();
         var emptying =
                 new ConfigEdits(ConfigResource.broker(3), List.of(new ConfigEdit("replicas.move.to", Op.SET, "any")));
 
         nodes.getFirst().submit(new AlterConfigs(List.of(emptying), false));
 
-        await(dismissed::hasEnded);
-        await(dismissed::runsLog);
+        await(() -> dismissed
+                .recentEntries()
+                .filter(entries -> !entries.equals(ofFirstLog))
+                .isPresent());
     }
 
     private void begin(int count) throws Exception {

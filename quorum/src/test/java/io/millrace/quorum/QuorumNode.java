@@ -30,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -116,17 +117,10 @@ final class QuorumNode implements AutoCloseable {
         return state == null ? -1 : state.leader();
     }
 
-    /// Whether its own Raft log has stopped by itself.
-    boolean hasEnded() throws Exception {
-        var result = new CompletableFuture<Boolean>();
-        loops.get(0).execute(() -> result.complete(quorum.hasEnded()));
-        return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    }
-
-    /// Whether it has a Raft log that is open and has not stopped.
-    boolean runsLog() throws Exception {
-        var result = new CompletableFuture<Boolean>();
-        loops.get(0).execute(() -> result.complete(quorum.state() != null && !quorum.hasEnded()));
+    /// The recent entries of its own Raft log, which differ with each log that it opens; empty without one.
+    Optional<RecentEntries> recentEntries() throws Exception {
+        var result = new CompletableFuture<Optional<RecentEntries>>();
+        loops.get(0).execute(() -> result.complete(Optional.ofNullable(quorum.recentEntries())));
         return result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 

@@ -96,11 +96,10 @@ class RatisVotersTest extends VotersContract {
         removed.log().close();
 
         try (var files = Files.walk(dir.resolve("node-" + removed.node()))) {
-            for (var lockFile :
-                    files.filter(file -> file.endsWith("in_use.lock")).toList()) {
-                try (var channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
-                    assertNotNull(channel.tryLock());
-                }
+            var lockFile =
+                    files.filter(file -> file.endsWith("in_use.lock")).findAny().orElseThrow();
+            try (var channel = FileChannel.open(lockFile, StandardOpenOption.WRITE)) {
+                assertNotNull(channel.tryLock());
             }
         }
     }

@@ -30,7 +30,7 @@ final class RatisNewVoter {
         // a node with an empty log must not vote: it may be one that has lost its disk
         if (division.getRaftConf().getPeer(RaftPeerId.valueOf(header.getRequestorId())) == null) return;
         LOG.info(
-                "node {} needs the vote of this node, which became a voter just before all nodes stopped",
+                "node {} needs the vote of this node, whose log does not say yet that it is a voter",
                 header.getRequestorId().toStringUtf8());
         server.appendEntries(AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header)

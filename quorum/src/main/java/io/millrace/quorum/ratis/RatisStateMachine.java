@@ -78,7 +78,12 @@ final class RatisStateMachine extends BaseStateMachine {
     /// Another voter has installed a snapshot in the storage. It replaces the current state.
     @Override
     public void reinitialize() throws IOException {
-        load(storage.loadLatestSnapshot());
+        try {
+            load(storage.loadLatestSnapshot());
+        } catch (IOException e) {
+            reportFailure(String.valueOf(e.getMessage()), false);
+            throw e;
+        }
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
