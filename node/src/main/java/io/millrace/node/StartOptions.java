@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The parsed command line of `millrace start`. Most options are abbreviations for a setting.
 ///
@@ -33,6 +35,7 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
     static final String INSECURE = "--insecure";
     private static final String ADVERTISE = "--advertise";
     private static final String JOIN = "--join";
+    private static final List<String> OFF = List.of("false", "no", "off", "0");
     private static final String NEW_CLUSTER = "--new-cluster";
     private static final String TOKEN = "--token";
 
@@ -113,8 +116,9 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
             int equals = argument.startsWith("--") ? argument.indexOf('=') : -1;
             var option = equals < 0 ? argument : argument.substring(0, equals);
             if (!isKnown(option)) throw unknownOption(argument, option);
-            if (option.equals(INSECURE) || option.equals(NEW_CLUSTER)) options.add(option, "");
-            else options.add(option, equals < 0 ? requiredValue(option, remaining) : argument.substring(equals + 1));
+            var value = equals < 0 ? null : argument.substring(equals + 1);
+            if (option.equals(INSECURE) || option.equals(NEW_CLUSTER)) options.addSwitch(option, value);
+            else options.add(option, value == null ? requiredValue(option, remaining) : value);
         }
         if (options.otherOptions.containsKey(DATA) && options.hasSeveralLogDirs())
             throw StartupException.usage(
@@ -251,6 +255,11 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
     private static boolean isKnown(String option) {
         return List.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER).contains(option)
                 || SETTINGS_BY_OPTION.containsKey(option);
+    }
+
+    /// `--insecure=false` must not turn security off.
+    private void addSwitch(String option, @Nullable String value) throws StartupException {
+        if (value == null || !OFF.contains(value.toLowerCase(Locale.ROOT))) add(option, "");
     }
 
     private void add(String option, String value) throws StartupException {

@@ -20,6 +20,8 @@ class NewNodeOptionsTest {
         assertEquals("", options("--listen 127.0.0.1:9092"));
         assertEquals("", options("--listen 10.0.0.1:9092"));
         assertEquals("--insecure", options("--listen 10.0.0.1:9092 --insecure"));
+        assertEquals("--insecure", options("--listen 10.0.0.1:9092 --insecure=true"));
+        assertEquals("", options("--listen 10.0.0.1:9092 --insecure=false"));
         assertEquals(CONFIG, options("--listen 127.0.0.1:9092 --cluster 10.0.0.1:9093"));
         assertEquals(CONFIG, options("--listen 10.0.0.1:9092 --cluster 127.0.0.1:9093"));
     }
