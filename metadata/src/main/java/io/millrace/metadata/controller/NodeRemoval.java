@@ -92,7 +92,7 @@ public final class NodeRemoval {
         boolean mayBeVoter = voters.isEmpty() || voters.contains(id);
         if (isEmptied && replicas == 0 && mayBeVoter)
             return rejected(
-                    "Node %1$d is empty, but still a voter of the metadata quorum; another running node has to take its place. Then type `millrace node remove %1$d` again."
+                    "Node %1$d is empty, but still a voter of the metadata quorum; try again in a few seconds. The only voter needs another running node to take its place."
                             .formatted(id));
         if (!isEmptied || replicas > 0)
             return rejected(
