@@ -145,6 +145,9 @@ class QueuesPageScenario {
                     Await.until(command.toString(), () -> command.printed(runOnce(command)));
                 }
             }
+        } catch (AssertionError e) {
+            var outputs = workers.stream().map(ChildProcess::lines).toList();
+            throw new AssertionError(e.getMessage() + "\nthe workers printed: " + outputs, e);
         } finally {
             workers.forEach(ChildProcess::close);
         }
