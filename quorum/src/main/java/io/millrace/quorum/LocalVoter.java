@@ -167,7 +167,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     private synchronized void restart(MetadataLog ended) {
         if (!ended.equals(log)) return;
         closeLog(ended);
-        openIfSpace();
+        if (!quorum.isClosing()) openIfSpace();
     }
 
     /// Closes the Raft log after a failure: it would stay the leader, although it can write nothing. Runs on the

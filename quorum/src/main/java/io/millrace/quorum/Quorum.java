@@ -51,7 +51,7 @@ public final class Quorum implements AutoCloseable {
     /// The Raft log that [#close] has to close.
     private volatile @Nullable MetadataLog open;
 
-    /// Whether [#close] has begun. A log that another thread is opening then is closed by that thread.
+    /// A log that another thread is opening when [#close] begins is closed by that thread.
     private volatile boolean isClosing;
 
     // Accessed on the quorum loop only:
@@ -238,6 +238,11 @@ public final class Quorum implements AutoCloseable {
     /// The state of this node's own Raft log; null when it is not a voter. Runs on the quorum loop.
     MetadataLog.@Nullable State state() {
         return localLog == null ? null : localLog.log().state();
+    }
+
+    /// Whether [#close] has begun. Thread-safe.
+    boolean isClosing() {
+        return isClosing;
     }
 
     /// Opens `log` and makes this node a voter with it. Reads the log to its end, so it must not be called on an
