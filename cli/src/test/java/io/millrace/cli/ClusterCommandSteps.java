@@ -87,6 +87,8 @@ public final class ClusterCommandSteps {
         assertEquals(List.of(), planned.get("keeps"));
         var noPlace = run("node", "drain", "" + id, "--replicas", "--dry-run").exits(ExitCode.FAILED);
         assertTrue(noPlace.err().contains("not possible: "), noPlace.err());
+        var noRemoval = run("node", "remove", "" + id, "--dry-run").exits(ExitCode.FAILED);
+        assertTrue(noRemoval.err().contains("--fewer-copies"), noRemoval.err());
         assertEquals("up", node(id).get("state"));
 
         run("node", "drain", "" + id).exits(ExitCode.OK);

@@ -96,8 +96,11 @@ final class NodeDrain extends AdminCommand {
         if (json) print(Json.object("node", id, "drained", true, "leads", remaining.size()));
         if (!remaining.isEmpty()) throw notDrainedError(remaining);
         if (!json)
-            out().println("node %d leads no partitions; to undo this: %s"
-                    .formatted(id, context().replaceProgramName(undoCommand())));
+            out().println("node %d %s; to undo this: %s"
+                    .formatted(
+                            id,
+                            replicas ? "holds no replicas" : "leads no partitions",
+                            context().replaceProgramName(undoCommand())));
         return ExitCode.OK;
     }
 

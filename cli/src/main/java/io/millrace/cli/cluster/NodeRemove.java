@@ -54,7 +54,10 @@ final class NodeRemove extends AdminCommand {
         if (options.isDryRun) {
             var plan = emptying.plan();
             if (isStopped && plan.obstacles().isEmpty()) describeRemovalOfStopped(plan, fewerCopies(admin, nodes));
-            return emptying.printDryRun(plan);
+            int exitCode = emptying.printDryRun(plan);
+            var alternative = plan.obstacles().isEmpty() || json ? "" : alternative(admin, nodes);
+            if (!alternative.isEmpty()) noteWithCommand("add a node" + alternative);
+            return exitCode;
         }
         if (!isStopped) {
             var plan = emptying.plan();

@@ -28,7 +28,10 @@ public record NodeContents(int partitions, long bytes) {
                 if (!TopicQueries.nodeIds(partition.replicas()).contains(node)) continue;
                 var name = new TopicPartition(topic.name(), partition.partition());
                 partitions++;
-                bytes += bytesLeft(sizes.getOrDefault(name, Map.of()), adding(moving.get(name)));
+                var adding = adding(moving.get(name));
+                boolean isOnAllNodes = adding.isEmpty()
+                        && TopicQueries.nodeIds(partition.replicas()).containsAll(live);
+                if (!isOnAllNodes) bytes += bytesLeft(sizes.getOrDefault(name, Map.of()), adding);
             }
         }
         return new NodeContents(partitions, bytes);
