@@ -100,7 +100,12 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
     boolean canLoseDisk(int node) {
         // a replica on a failed disk is removed from the ISR as if it were lost, if others have its records
         if (nodes.stream().anyMatch(ClusterNode::hasFailedSecondDisk)) return false;
-        return partitions.values().stream().allMatch(replicas -> replicas.canLoseDisk(node, latestImage));
+        var replacedDisks = nodes.stream()
+                .filter(other -> other.host().diskCount() > 1)
+                .map(ClusterNode::id)
+                .toList();
+        return partitions.values().stream()
+                .allMatch(replicas -> replicas.canLoseDisk(node, latestImage, replacedDisks));
     }
 
     /// Whether every partition has a leader, and all replicas are in sync and equal.

@@ -8,6 +8,7 @@ import io.millrace.replica.Partition;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.host.HostProcess;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -134,9 +135,14 @@ final class ReplicaSetChecker {
 
     /// Whether losing the disk of `node` would lose no committed records: `min.insync.replicas` is more than one,
     /// no other disk is lost, and another replica that can be elected has all committed records.
-    boolean canLoseDisk(int node, ClusterImage image) {
+    ///
+    /// @param replacedDisks the nodes that have ever lost a disk, maybe before they opened their replica
+    boolean canLoseDisk(int node, ClusterImage image, List<Integer> replacedDisks) {
         var state = state(image);
         if (state == null || !state.replicas().contains(node)) return true;
+        if (replacedDisks.stream()
+                .anyMatch(other -> other != node && state.inSync().contains(other) && !replicas.containsKey(other)))
+            return false;
         var topic = image.topic(id.topicId()).orElseThrow();
         return MinInSyncReplicas.of(image, topic.name(), state) > 1
                 && hasNoLostDisk(state)

@@ -92,8 +92,8 @@ public final class GroupChecker {
     /// @param epoch     the member epoch or generation
     /// @param requestNs when the member sent the request
     void onAssigned(SimGroupMember member, int epoch, Collection<Integer> partitions, long requestNs) {
-        // a group without members and offsets is deleted, and begins again with epoch 1
-        boolean mayBeNewGroup = epoch == 1 && !hasCommittedOffsets();
+        // a group without members and offsets is deleted, and begins again; its first epochs may assign nothing
+        boolean mayBeNewGroup = (epoch == 1 || epoch < lastEpoch) && !hasCommittedOffsets();
         lastEpoch = mayBeNewGroup ? epoch : Math.max(lastEpoch, epoch);
         if (mayBeNewGroup)
             owners.values().removeIf(owner -> owner.epoch > epoch && isTimedOut(owner.confirmedNs, member.nowNs()));
