@@ -10,9 +10,11 @@ import io.millrace.cli.query.PartitionHealth;
 import io.millrace.cli.query.QuorumState;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.model.VoterCount;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +33,13 @@ record RestartReadiness(
         int missingVoters,
         PartitionHealth partitions) {
 
+    /// Two heartbeats of the metadata log, and some time for them to arrive.
+    private static final long VOTER_REPORT_DELAY_NS = Duration.ofMillis(600).toNanos();
+
     static RestartReadiness check(Admin admin) throws Exception {
         var nodes = NodeQueries.describeAll(admin);
         var quorum = QuorumState.describe(admin, QuorumState.SHORT_TIMEOUT).filter(info -> info.leaderId() >= 0);
-        var lateVoters = quorum.map(RestartReadiness::lateVoters).orElse(null);
+        var lateVoters = quorum.isPresent() ? lateVoters(admin, quorum.get(), down(nodes)) : null;
         // The voters of Kafka do not follow the number of its brokers.
         boolean isMillrace = ClusterFeatures.describe(admin).clusterLevels().isPresent();
         int missingVoters = isMillrace && quorum.isPresent()
@@ -59,9 +64,21 @@ record RestartReadiness(
         return Math.max(0, VoterCount.forNodes(candidates) - voters);
     }
 
-    private static List<Integer> lateVoters(QuorumInfo quorum) {
+    /// Voters report their progress with the next heartbeats. While the metadata keeps changing they always seem to
+    /// be behind, so they get a moment to reach the high watermark of `quorum`.
+    private static List<Integer> lateVoters(Admin admin, QuorumInfo quorum, List<Integer> down) throws Exception {
+        long highWatermark = quorum.highWatermark();
+        var behind = votersBefore(highWatermark, quorum);
+        if (behind.isEmpty() || !down.isEmpty()) return behind;
+        LockSupport.parkNanos(VOTER_REPORT_DELAY_NS);
+        return votersBefore(
+                highWatermark,
+                QuorumState.describe(admin, QuorumState.SHORT_TIMEOUT).orElse(quorum));
+    }
+
+    private static List<Integer> votersBefore(long offset, QuorumInfo quorum) {
         return quorum.voters().stream()
-                .filter(voter -> voter.logEndOffset() < quorum.highWatermark())
+                .filter(voter -> voter.logEndOffset() < offset)
                 .map(QuorumInfo.ReplicaState::replicaId)
                 .sorted()
                 .toList();
