@@ -37,6 +37,7 @@ import org.apache.kafka.common.serialization.LongSerializer;
 /// - `wait COPIES`: waits until each partition has at least this many replicas, and all of them are in sync
 /// - `create COUNT`: creates this many more partitions, which stay empty
 /// - `balance`: waits until all nodes hold and lead about the same number of partitions
+/// - `observe SECONDS`: lets the clients run for this long, to have latencies to compare with
 /// - `report STEP`: prints what the producer has seen since the last report, and the longest time of a metadata change
 /// - `finish`: stops the producer, and checks that both consumers and all partitions have exactly its records
 class ClusterLoad {
@@ -103,6 +104,10 @@ class ClusterLoad {
                     case "wait" -> System.out.println(awaitInSync(admin, Integer.parseInt(words[1])));
                     case "create" -> System.out.println(create(admin, Integer.parseInt(words[1])));
                     case "balance" -> System.out.println(awaitBalance(admin));
+                    case "observe" -> {
+                        Thread.sleep(Duration.ofSeconds(Long.parseLong(words[1])));
+                        System.out.println("observed for " + words[1] + " s");
+                    }
                     case "report" -> report(words[1]);
                     case "finish" -> {
                         isStopping = true;
