@@ -35,7 +35,6 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
     static final String INSECURE = "--insecure";
     private static final String ADVERTISE = "--advertise";
     private static final String JOIN = "--join";
-    private static final List<String> OFF = List.of("false", "no", "off", "0");
     private static final String NEW_CLUSTER = "--new-cluster";
     private static final String TOKEN = "--token";
 
@@ -257,9 +256,13 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
                 || SETTINGS_BY_OPTION.containsKey(option);
     }
 
-    /// `--insecure=false` must not turn security off.
+    /// An unclear value is refused: a misspelt `--insecure=false` must not turn security off.
     private void addSwitch(String option, @Nullable String value) throws StartupException {
-        if (value == null || !OFF.contains(value.toLowerCase(Locale.ROOT))) add(option, "");
+        switch (value == null ? "true" : value.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on", "1" -> add(option, "");
+            case "false", "no", "off", "0" -> {}
+            default -> throw usageError("%s is true or false, not '%s';".formatted(option, value));
+        }
     }
 
     private void add(String option, String value) throws StartupException {

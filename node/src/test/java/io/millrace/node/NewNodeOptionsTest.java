@@ -1,6 +1,8 @@
 package io.millrace.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,5 +43,13 @@ class NewNodeOptionsTest {
         assertEquals(
                 "--insecure " + authorizer + " --set 'super.users=User:a;User:b'",
                 options("--listen 10.0.0.1:9092 --insecure --set super.users=User:a;User:b " + authorizer));
+    }
+
+    @Test
+    void anUnclearValueDoesNotTurnSecurityOff() {
+        for (var value : List.of("flase", "")) {
+            var refusal = assertThrows(StartupException.class, () -> options("--insecure=" + value));
+            assertTrue(refusal.getMessage().startsWith("--insecure is true or false, not '" + value + "'"), value);
+        }
     }
 }
