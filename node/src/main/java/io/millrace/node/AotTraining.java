@@ -42,7 +42,12 @@ final class AotTraining {
     private static void runClient(String bootstrap) throws StartupException, InterruptedException, IOException {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var command = new ProcessBuilder(
-                java, "-cp", System.getProperty("java.class.path"), AotTrainingClient.class.getName(), bootstrap);
+                java,
+                "-Dtinylog.level=warn",
+                "-cp",
+                System.getProperty("java.class.path"),
+                AotTrainingClient.class.getName(),
+                bootstrap);
         int exit = command.inheritIO().start().waitFor();
         if (exit != 0) throw StartupException.of("the training run failed: its client exited with code " + exit);
     }
