@@ -57,8 +57,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     /// Why the log could not be used when it was opened last. Logged once. Written by the thread that opens it.
     private volatile String lastDefect = "";
 
-    // Accessed on the quorum loop only:
-    private boolean isClosed;
+    /// Accessed on the quorum loop only.
     private boolean isHandingOver;
 
     /// @param mayRetire asks the controller whether this node may delete its Raft log
@@ -159,7 +158,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     /// Runs on the quorum loop.
     void restartEndedLog() {
         quorumLoop.schedule(RESTART_DELAY_NS, () -> {
-            var ended = isClosed ? null : detachEndedLog();
+            var ended = quorum.isClosing() ? null : detachEndedLog();
             if (ended != null) context.storage().execute(() -> restart(ended));
         });
     }
@@ -185,7 +184,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
 
     private void reopenLog(long delayNs) {
         quorumLoop.schedule(delayNs, () -> {
-            if (!isClosed) context.storage().execute(this::openIfSpace);
+            if (!quorum.isClosing()) context.storage().execute(this::openIfSpace);
         });
     }
 
@@ -362,7 +361,6 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
         context.storage().close();
     }
 }

@@ -397,6 +397,8 @@ public final class RatisMetadataLog implements MetadataLog {
             var info = running.getDivision(groupId).getInfo();
             for (int i = 0; i < MAX_SHUTDOWN_POLLS && info.getLifeCycleState() == LifeCycle.State.CLOSING; i++)
                 SHUTDOWN_POLL_INTERVAL.sleep();
+            if (info.getLifeCycleState() == LifeCycle.State.CLOSING)
+                LOG.warn("the metadata log in {} is closed before Ratis has completed its own shutdown", dir);
         } catch (IOException e) {
             LOG.debug("Ratis does not know the metadata log in {} any more", dir, e);
         } catch (InterruptedException e) {
