@@ -17,6 +17,7 @@ import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
 import io.millrace.model.config.ServerSettings;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -98,11 +99,11 @@ final class NodeEmptying {
 
     /// Fails if replicas would stay on the node. Nothing is changed then.
     void requirePossible(BalancePlan plan) throws CommandException {
-        requirePossible(plan, "");
+        requirePossible(plan, Optional.empty());
     }
 
-    /// @param alternative another way that the user has, for the hint; empty if there is none
-    void requirePossible(BalancePlan plan, String alternative) throws CommandException {
+    /// @param alternative another way that the user has, for the hint
+    void requirePossible(BalancePlan plan, Optional<String> alternative) throws CommandException {
         var obstacles = new PlannedMoves(plan).obstacles();
         if (obstacles.isEmpty()) return;
         int more = obstacles.size() - 1;
@@ -114,7 +115,7 @@ final class NodeEmptying {
                                 obstacles.getFirst(),
                                 more == 0 ? "" : ", and %d more reasons".formatted(more)),
                 "let another node take replicas, or join first; see: millrace node list, millrace cluster invite"
-                        + alternative);
+                        + alternative.map(way -> "; or " + way).orElse(""));
     }
 
     /// Starts to move the replicas, and returns when the node has none.

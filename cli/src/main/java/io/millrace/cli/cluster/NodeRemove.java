@@ -10,6 +10,7 @@ import io.millrace.cli.query.TopicQueries;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,13 +56,12 @@ final class NodeRemove extends AdminCommand {
             var plan = emptying.plan();
             if (isStopped && plan.obstacles().isEmpty()) describeRemovalOfStopped(plan, fewerCopies(admin, nodes));
             int exitCode = emptying.printDryRun(plan);
-            var alternative = plan.obstacles().isEmpty() || json ? "" : alternative(admin, nodes);
-            if (!alternative.isEmpty()) noteWithCommand("add a node" + alternative);
+            if (!json) alternative(plan, admin, nodes).ifPresent(way -> noteWithCommand("add a node, or " + way));
             return exitCode;
         }
         if (!isStopped) {
             var plan = emptying.plan();
-            emptying.requirePossible(plan, plan.obstacles().isEmpty() ? "" : alternative(admin, nodes));
+            emptying.requirePossible(plan, alternative(plan, admin, nodes));
         }
         options.confirmation.require(
                 context(), "Remove node %d? It cannot rejoin with its current data.".formatted(id));
@@ -82,11 +82,12 @@ final class NodeRemove extends AdminCommand {
         return FewerCopies.afterRemoval(id, nodes, TopicQueries.describeAll(admin));
     }
 
-    /// What else the user can do, for the hint; empty if there is nothing.
-    private String alternative(Admin admin, List<RegisteredNode> nodes) throws Exception {
+    /// What the user can do about the obstacles of `plan`, besides adding a node.
+    private Optional<String> alternative(BalancePlan plan, Admin admin, List<RegisteredNode> nodes) throws Exception {
+        if (plan.obstacles().isEmpty() || mayReduceCopies) return Optional.empty();
         var fewer = fewerCopies(admin, nodes);
-        return mayReduceCopies || fewer.partitions().isEmpty()
-                ? ""
-                : "; or accept fewer copies: millrace node remove %d --fewer-copies: %s".formatted(id, fewer);
+        return fewer.partitions().isEmpty()
+                ? Optional.empty()
+                : Optional.of("accept fewer copies: millrace node remove %d --fewer-copies: %s".formatted(id, fewer));
     }
 }
