@@ -5,7 +5,7 @@ JAVA="${JAVA_HOME:+$JAVA_HOME/bin/}java"
 WORK="$(mktemp -d)"
 PORT=$((20000 + RANDOM % 10000))
 PIDS=(0)
-export MILLRACE_JVM_OPTS="-Xmx512m" MILLRACE_AOT=off
+export MILLRACE_JVM_OPTS="-Xmx512m" MILLRACE_AOT_AFTER=3600
 
 failed() { echo "$NAME: FAILED: $1"; tail -n 5 "$WORK"/node*.log; exit 1; }
 cleanup() {
@@ -17,6 +17,9 @@ trap cleanup EXIT
 
 address() { echo "127.0.0.1:$((PORT + 2 * $1))"; }
 http_address() { echo "127.0.0.1:$((PORT + 100 + $1))"; }
+
+# prepare HOME: creates the start-up caches that every installed node has, so that this does not happen under load
+prepare() { "$1/bin/millrace" prepare; }
 
 # start HOME NODE [ARGUMENT...]: starts a node, and waits until it serves clients
 start() {
@@ -44,7 +47,9 @@ start_load() {
     shift
     BOOTSTRAP="$(for node in "$@"; do address "$node"; done | paste -sd ,)"
     coproc LOAD {
-        exec "$JAVA" -cp "$home/lib/*" -Xmx256m -Dtinylog.level=off "$HERE/ClusterLoad.java" "$BOOTSTRAP" 2>"$WORK/load.log"
+        # the optimising compiler of the clients would take an eighth of two cores from the nodes
+        exec "$JAVA" -cp "$home/lib/*" -Xmx256m -XX:TieredStopAtLevel=1 -Dtinylog.level=off \
+            "$HERE/ClusterLoad.java" "$BOOTSTRAP" 2>"$WORK/load.log"
     }
 }
 
