@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Simulates a cluster with its clients on one thread. For some simulated time, nodes crash, pause and are
@@ -131,12 +132,23 @@ public final class ClusterSimulation {
         long recoveredByMs = simulation.eventQueue().elapsedMs() + RECOVERY_TIMEOUT_MS;
         await("L3", "all nodes have the same cluster image", recoveredByMs, this::haveSameImage);
         runFor(IMAGE_PROPAGATION_MS);
+        startUncleanElections();
         workloads.forEach(Workload::finish);
         for (var workload : workloads) await("L4", workload, recoveredByMs, workload::isFinished);
         await("L3", invariantChecker, recoveredByMs, invariantChecker::hasRecovered);
         if (isBalanced()) await("L3", "all partitions have three copies", recoveredByMs, this::haveAllCopies);
         simulation.trace(() -> "the cluster has recovered, %d ms before the time limit"
                 .formatted(recoveredByMs - simulation.eventQueue().elapsedMs()));
+    }
+
+    private void startUncleanElections() {
+        var partitions = invariantChecker.needUncleanElection();
+        if (partitions.isEmpty()) return;
+        nodes.stream()
+                .filter(node -> !invariantChecker.isRemoved(node.id()))
+                .flatMap(node -> Stream.ofNullable(node.runningProcess()))
+                .findFirst()
+                .ifPresent(node -> UncleanElections.start(node, partitions));
     }
 
     private boolean isBalanced() {

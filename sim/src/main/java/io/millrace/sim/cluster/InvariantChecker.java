@@ -2,6 +2,7 @@ package io.millrace.sim.cluster;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.PartitionId;
 import io.millrace.model.config.ConfigValues;
 import io.millrace.model.config.TopicSettings;
@@ -9,6 +10,7 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.sim.host.HostLoop;
 import io.millrace.sim.host.SimulationContext;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,12 +102,27 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
     boolean canLoseDisk(int node) {
         // a replica on a failed disk is removed from the ISR as if it were lost, if others have its records
         if (nodes.stream().anyMatch(ClusterNode::hasFailedSecondDisk)) return false;
-        var replacedDisks = nodes.stream()
-                .filter(other -> other.host().diskCount() > 1)
+        return partitions.values().stream()
+                .allMatch(replicas -> replicas.canLoseDisk(node, latestImage, replacedDisks()));
+    }
+
+    /// The partitions for [UncleanElections], by topic name and index.
+    List<TopicPartitionRef> needUncleanElection() {
+        return partitions.entrySet().stream()
+                .filter(entry -> entry.getValue().needsUncleanElection(latestImage, replacedDisks()))
+                .map(Map.Entry::getKey)
+                .map(id -> new TopicPartitionRef(
+                        latestImage.topic(id.topicId()).orElseThrow().name(), id.index()))
+                .sorted(Comparator.comparing(TopicPartitionRef::topic).thenComparingInt(TopicPartitionRef::partition))
+                .toList();
+    }
+
+    /// The nodes that have ever lost a disk.
+    private List<Integer> replacedDisks() {
+        return nodes.stream()
+                .filter(node -> node.host().diskCount() > 1)
                 .map(ClusterNode::id)
                 .toList();
-        return partitions.values().stream()
-                .allMatch(replicas -> replicas.canLoseDisk(node, latestImage, replacedDisks));
     }
 
     /// Whether every partition has a leader, and all replicas are in sync and equal.

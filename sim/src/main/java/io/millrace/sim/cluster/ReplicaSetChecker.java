@@ -152,6 +152,20 @@ final class ReplicaSetChecker {
                                 && replica.durableEnd() >= committedEnd);
     }
 
+    /// Whether the partition needs one of the [UncleanElections].
+    ///
+    /// @param replacedDisks the nodes that have ever lost a disk
+    boolean needsUncleanElection(ClusterImage image, List<Integer> replacedDisks) {
+        var state = state(image);
+        return state != null
+                && !state.hasLeader()
+                && state.eligibleLeaders().isEmpty()
+                && isInPageCache
+                && committedEnd == 0
+                && state.replicas().size() > 1
+                && state.replicas().stream().anyMatch(replacedDisks::contains);
+    }
+
     private static boolean isElectable(ReplicaModel replica, PartitionState state) {
         return state.inSync().contains(replica.node())
                 || state.eligibleLeaders().contains(replica.node());

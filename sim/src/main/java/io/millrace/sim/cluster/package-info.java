@@ -7,6 +7,7 @@
 ///
 /// - **Scenarios**: [ClusterScenario]; the default is [ClusterScenario#FIXED].
 /// - **Nodes**: [ClusterNode] starts a node, [ControlledShutdown] stops it.
+/// - **Operator**: [UncleanElections] repairs what the cluster must not repair by itself.
 /// - **Invariants**: [ReplicaSetChecker] checks one partition, with a [ReplicaModel] for each replica and the
 ///   [BatchLineage] and [TransactionModel] that all replicas must agree with.
 /// - **Logs of the nodes**: [SimulationLogProvider] turns unexpected exceptions in them into violations.

@@ -1,0 +1,27 @@
+package io.millrace.sim.cluster;
+
+import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.controller.ReplicaCommand.Election;
+import io.millrace.metadata.image.TopicPartitionRef;
+import java.util.List;
+
+/// Elects leaders as an operator would, after two faults together have left a new partition without an eligible
+/// replica. No invariant is relaxed for this: the partition has no committed records.
+///
+/// The [Nemesis] only destroys a disk if no partition depends on it. But until the node has registered again, the
+/// controller may place a new partition on it. If that partition is acknowledged from the page cache, one crash of
+/// its other replica is enough then.
+final class UncleanElections {
+
+    private UncleanElections() {}
+
+    /// @param node a running node, which passes the command to the controller
+    static void start(ClusterNode.RunningProcess node, List<TopicPartitionRef> partitions) {
+        var process = node.process();
+        var loop = process.loops().getFirst();
+        var command = new ElectLeaders(Election.UNCLEAN, partitions);
+        loop.execute(() -> node.quorum()
+                .submitWithRetries(command, loop)
+                .thenAccept(response -> process.host().simulation().trace(() -> "unclean election: " + response)));
+    }
+}

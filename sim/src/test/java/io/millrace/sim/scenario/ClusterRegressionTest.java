@@ -1,0 +1,25 @@
+package io.millrace.sim.scenario;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import org.junit.jupiter.api.Test;
+
+/// Seeds of the cluster simulation with rare combinations of faults, which the few seeds of the other tests miss.
+/// A change of the order of events gives a seed another meaning.
+class ClusterRegressionTest {
+
+    @Test
+    void aDeletedGroupMayAssignNothingInItsFirstGeneration() {
+        assertDoesNotThrow(() -> Scenario.DAYS.run(10_000_331, null));
+    }
+
+    @Test
+    void aPartitionDoesNotLoseASecondDiskBeforeItsFirstReplicaIsOpen() {
+        assertDoesNotThrow(() -> Scenario.REMOVALS.run(10_000_212, null));
+    }
+
+    @Test
+    void aNewPartitionOnALostDiskRecoversByAnUncleanElection() {
+        assertDoesNotThrow(() -> Scenario.GROWTH.run(10_000_630, null));
+    }
+}
