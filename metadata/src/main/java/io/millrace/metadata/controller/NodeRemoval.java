@@ -92,7 +92,7 @@ public final class NodeRemoval {
         boolean mayBeVoter = voters.isEmpty() || voters.contains(id);
         if (isEmptied && replicas == 0 && mayBeVoter)
             return rejected(
-                    "Node %1$d is empty, but still a voter of the metadata quorum; try again in a few seconds. The only voter needs another running node to take its place."
+                    "Node %1$d is empty, but still a voter of the metadata quorum; try again in a few seconds. Another running node has to take its place: start or remove nodes that are down."
                             .formatted(id));
         if (!isEmptied || replicas > 0)
             return rejected(

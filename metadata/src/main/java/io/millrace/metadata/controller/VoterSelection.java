@@ -15,11 +15,15 @@ import java.util.TreeSet;
 /// single voter hands over to another node.
 public final class VoterSelection {
 
+    /// The fewest voters of which one may fail.
+    private static final int MIN_REDUNDANT_VOTERS = 3;
+
     private VoterSelection() {}
 
     /// The target voters, sorted. Current voters stay while they are registered and not too many. New ones are
     /// active nodes, preferably from other racks. Nodes that are being emptied leave, except the leader: it first
-    /// has to hand over to another voter.
+    /// has to hand over to another voter. They also wait for a successor that is down, if otherwise the metadata
+    /// would depend on one disk.
     ///
     /// @param current the current voters
     /// @param leader  the leader of the metadata log; always in the result
@@ -40,10 +44,18 @@ public final class VoterSelection {
             voters.add(candidate.get().id());
             candidate = nextCandidate(image, voters);
         }
+        if (voters.size() < MIN_REDUNDANT_VOTERS) voters.addAll(emptiedVoters(image, current));
         int count = Math.min(targetCount, voters.size());
         return voters.stream()
                 .limit(count % 2 == 0 ? count - 1 : count)
                 .sorted()
+                .toList();
+    }
+
+    private static List<Integer> emptiedVoters(ClusterImage image, List<Integer> current) {
+        return current.stream()
+                .distinct()
+                .filter(id -> image.node(id).isPresent() && !isCandidate(image, id))
                 .toList();
     }
 

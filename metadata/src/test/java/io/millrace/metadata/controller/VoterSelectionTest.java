@@ -67,6 +67,24 @@ class VoterSelectionTest {
         assertEquals(List.of(1, 3, 4), next(cluster, 1, 1, 2, 3));
     }
 
+    @Test
+    void anEmptiedVoterWaitsForItsSuccessorRatherThanLeaveASingleVoter() {
+        var cluster = TestController.createWithNodes(1, 2, 3, 4);
+        cluster.fence(4);
+        empty(cluster, 2);
+        assertEquals(List.of(1, 2, 3), next(cluster, 1, 1, 2, 3));
+        remove(cluster, 4);
+        assertEquals(List.of(1), next(cluster, 1, 1, 2, 3), "two nodes need one voter");
+    }
+
+    @Test
+    void anEmptiedVoterLeavesAtOnceIfThreeRemain() {
+        var cluster = TestController.createWithNodes(1, 2, 3, 4, 5, 6);
+        cluster.fence(6);
+        empty(cluster, 2);
+        assertEquals(List.of(1, 3, 4), next(cluster, 1, 1, 2, 3, 4, 5));
+    }
+
     /// A leader cannot leave the voters by itself.
     @Test
     void anEmptiedLeaderGetsASuccessorFirst() {
