@@ -163,6 +163,9 @@ final class SimRaft {
             log.fail("the disk is full or has failed");
         } else if (leader == null) {
             if (log.isElectionDue()) runElection(log, false);
+        } else if (!voters.contains(log.node()) && !log.storage().voters().contains(log.node())) {
+            // it has committed a change of the voters that its predecessor proposed
+            log.stepDown("it is not a voter any more");
         } else if (leader.hasLostMajority(
                 log.storage().voters(), simulation.eventQueue().nowNs())) {
             // the voter notices it after a random delay
