@@ -3,11 +3,11 @@ package io.millrace.node;
 import io.millrace.log.LogDirectories;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
+import io.millrace.metadata.balance.Traffic;
 import io.millrace.model.Clock;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import io.millrace.quorum.BalanceContext;
-import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import java.time.Duration;
@@ -64,8 +64,8 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
         private final Shard shard;
         private final Clock clock;
         private long measuredNs;
-        private Map<PartitionId, Long> trafficBytes = Map.of();
-        private Map<PartitionId, Long> bytesPerSecond = Map.of();
+        private Map<PartitionId, Totals> totals = Map.of();
+        private Map<PartitionId, Traffic> traffic = Map.of();
 
         ShardLoads(Shard shard, Clock clock) {
             this.shard = shard;
@@ -78,32 +78,42 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
             if (periodNs >= MIN_PERIOD_NS) updateRates(periodNs);
             var loads = new HashMap<PartitionId, PartitionLoad>();
             for (var partition : shard.partitions()) {
-                long rate = partition.isLeader() ? bytesPerSecond.getOrDefault(partition.id(), 0L) : 0;
+                var led = partition.isLeader() ? traffic.getOrDefault(partition.id(), Traffic.NONE) : Traffic.NONE;
                 loads.put(
                         partition.id(),
-                        new PartitionLoad(partition.metrics().sizeBytes(), rate, !partition.takesRecords()));
+                        new PartitionLoad(partition.metrics().sizeBytes(), led, !partition.takesRecords()));
             }
             return loads;
         }
 
         private void updateRates(long periodNs) {
-            var traffic = new HashMap<PartitionId, Long>();
-            var rates = new HashMap<PartitionId, Long>();
+            var newTotals = new HashMap<PartitionId, Totals>();
+            var newTraffic = new HashMap<PartitionId, Traffic>();
             for (var partition : shard.partitions()) {
-                long now = partition.metrics().trafficBytes();
-                traffic.put(partition.id(), now);
-                rates.put(partition.id(), rate(partition, now, periodNs));
+                var now = new Totals(
+                        partition.metrics().trafficBytes(), partition.metrics().requests());
+                newTotals.put(partition.id(), now);
+                newTraffic.put(partition.id(), now.since(totals.getOrDefault(partition.id(), Totals.ZERO), periodNs));
             }
             measuredNs += periodNs;
-            trafficBytes = traffic;
-            bytesPerSecond = rates;
+            totals = newTotals;
+            traffic = newTraffic;
+        }
+    }
+
+    /// The counters of a partition at one time.
+    private record Totals(long bytes, long requests) {
+
+        static final Totals ZERO = new Totals(0, 0);
+
+        Traffic since(Totals before, long periodNs) {
+            return new Traffic(rate(before.bytes, bytes, periodNs), rate(before.requests, requests, periodNs));
         }
 
         /// A partition that was opened again counts from 0.
-        private long rate(Partition partition, long now, long periodNs) {
-            long before = trafficBytes.getOrDefault(partition.id(), 0L);
-            long bytes = now >= before ? now - before : now;
-            return (long) (bytes * 1e9 / periodNs);
+        private static long rate(long before, long now, long periodNs) {
+            long count = now >= before ? now - before : now;
+            return (long) (count * 1e9 / periodNs);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
+import io.millrace.metadata.balance.Traffic;
 import io.millrace.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -17,11 +18,15 @@ final class NodeLoadCodec {
     /// One more byte for each partition, after all of them: whether its disk is full.
     private static final int DISK_BYTES = 1;
 
+    /// After those, the requests per second of each partition.
+    private static final int REQUESTS_BYTES = 8;
+
     private NodeLoadCodec() {}
 
     static ByteBuffer encode(NodeLoad load) {
         var out = ByteBuffer.allocate(HEADER_BYTES
-                        + (PARTITION_BYTES + DISK_BYTES) * load.partitions().size())
+                        + (PARTITION_BYTES + DISK_BYTES + REQUESTS_BYTES)
+                                * load.partitions().size())
                 .putLong(load.totalBytes())
                 .putLong(load.freeBytes())
                 .putInt(load.partitions().size());
@@ -30,8 +35,11 @@ final class NodeLoadCodec {
                         .putLong(id.topicId().getLeastSignificantBits())
                         .putInt(id.index())
                         .putLong(partition.sizeBytes())
-                        .putLong(partition.bytesPerSecond()));
+                        .putLong(partition.traffic().bytesPerSecond()));
         load.partitions().values().forEach(partition -> out.put((byte) (partition.isDiskFull() ? 1 : 0)));
+        load.partitions()
+                .values()
+                .forEach(partition -> out.putLong(partition.traffic().requestsPerSecond()));
         return out.flip();
     }
 
@@ -40,14 +48,20 @@ final class NodeLoadCodec {
         long freeBytes = in.getLong();
         var partitions = new HashMap<PartitionId, PartitionLoad>();
         int count = in.getInt();
-        var disks = in.slice();
-        // an older release reports nothing about the disks
-        disks.position(Math.min(disks.limit(), count * PARTITION_BYTES));
+        var disks = section(in, count * PARTITION_BYTES);
+        var requests = section(in, count * (PARTITION_BYTES + DISK_BYTES));
         for (int remaining = count; remaining > 0; remaining--) {
             var id = new PartitionId(new Uuid(in.getLong(), in.getLong()), in.getInt());
             boolean isDiskFull = disks.hasRemaining() && disks.get() != 0;
-            partitions.put(id, new PartitionLoad(in.getLong(), in.getLong(), isDiskFull));
+            long sizeBytes = in.getLong();
+            var traffic = new Traffic(in.getLong(), requests.hasRemaining() ? requests.getLong() : 0);
+            partitions.put(id, new PartitionLoad(sizeBytes, traffic, isDiskFull));
         }
         return new NodeLoad(totalBytes, freeBytes, partitions);
+    }
+
+    /// What follows after `offsetBytes`; empty if the release of the sender is older than this section.
+    private static ByteBuffer section(ByteBuffer in, int offsetBytes) {
+        return in.slice().position(Math.min(in.remaining(), offsetBytes));
     }
 }

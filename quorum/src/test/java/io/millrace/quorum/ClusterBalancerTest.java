@@ -131,7 +131,7 @@ class ClusterBalancerTest {
     private void setPartitionSizes(long bytes) {
         var partitions = IntStream.range(0, 4)
                 .boxed()
-                .collect(Collectors.toMap(i -> new PartitionId(ORDERS, i), _ -> new PartitionLoad(bytes, 0)));
+                .collect(Collectors.toMap(i -> new PartitionId(ORDERS, i), _ -> new PartitionLoad(bytes)));
         load = new NodeLoad(-1, -1, partitions);
     }
 

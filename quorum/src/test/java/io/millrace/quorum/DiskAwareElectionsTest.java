@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
+import io.millrace.metadata.balance.Traffic;
 import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
 import io.millrace.metadata.controller.NodeCommand.ActivateNode;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
@@ -62,7 +63,7 @@ class DiskAwareElectionsTest {
     }
 
     private Map<Integer, NodeLoad> loads() {
-        var partition = new PartitionLoad(100, 0, isDiskFull);
+        var partition = new PartitionLoad(100, Traffic.NONE, isDiskFull);
         var loads = Map.of(firstLeader, new NodeLoad(-1, -1, Map.of(new PartitionId(ORDERS, 0), partition)));
         lastLoads = new WeakReference<>(loads);
         return loads;

@@ -107,7 +107,7 @@ class DiskQuotaMonitorTest {
 
     /// Node `id` reports this size of its replica.
     private void report(int id, long bytes) {
-        loads.put(id, new NodeLoad(-1, -1, Map.of(new PartitionId(ORDERS, 0), new PartitionLoad(bytes, 0))));
+        loads.put(id, new NodeLoad(-1, -1, Map.of(new PartitionId(ORDERS, 0), new PartitionLoad(bytes))));
     }
 
     private void setQuota(@Nullable Double limit) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
+import io.millrace.metadata.balance.Traffic;
 import io.millrace.model.PartitionId;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -13,26 +14,28 @@ class NodeLoadCodecTest {
 
     private static final Uuid ORDERS = new Uuid(7, 7);
 
-    private static NodeLoad load(boolean isDiskFull) {
+    private static NodeLoad load(boolean isDiskFull, long requestsPerSecond) {
         return new NodeLoad(
                 1000,
                 200,
                 Map.of(
                         new PartitionId(ORDERS, 0),
-                        new PartitionLoad(1, 2, isDiskFull),
+                        new PartitionLoad(1, new Traffic(2, requestsPerSecond), isDiskFull),
                         new PartitionId(ORDERS, 1),
-                        new PartitionLoad(3, 4, false)));
+                        new PartitionLoad(3, new Traffic(4, 2 * requestsPerSecond), false)));
     }
 
     @Test
     void aLoadIsReadAsItWasWritten() {
-        assertEquals(load(true), NodeLoadCodec.decode(NodeLoadCodec.encode(load(true))));
+        assertEquals(load(true, 5), NodeLoadCodec.decode(NodeLoadCodec.encode(load(true, 5))));
     }
 
     @Test
-    void anOlderReleaseReportsNothingAboutTheDisks() {
-        var bytes = NodeLoadCodec.encode(load(true));
+    void olderReleasesReportNothingAboutRequestsOrDisks() {
+        var bytes = NodeLoadCodec.encode(load(true, 5));
+        bytes.limit(bytes.limit() - 2 * Long.BYTES);
+        assertEquals(load(true, 0), NodeLoadCodec.decode(bytes.duplicate()));
         bytes.limit(bytes.limit() - 2);
-        assertEquals(load(false), NodeLoadCodec.decode(bytes));
+        assertEquals(load(false, 0), NodeLoadCodec.decode(bytes));
     }
 }

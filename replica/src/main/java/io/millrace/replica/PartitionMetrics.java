@@ -10,6 +10,8 @@ public final class PartitionMetrics {
     /// Responses are counted by the event loops of their connections.
     private final LongAdder trafficBytes = new LongAdder();
 
+    private final LongAdder requests = new LongAdder();
+
     /// Written by the partition's loop.
     private volatile long sizeBytes;
 
@@ -22,17 +24,24 @@ public final class PartitionMetrics {
     void countBytesIn(int bytes) {
         topic.countBytesIn(bytes);
         trafficBytes.add(bytes);
+        requests.increment();
     }
 
     /// Counts bytes sent to a consumer or follower; any thread.
     public void countBytesOut(int bytes) {
         topic.countBytesOut(bytes);
         trafficBytes.add(bytes);
+        requests.increment();
     }
 
     /// The bytes that producers have sent, and those sent to readers, since the partition was opened.
     public long trafficBytes() {
         return trafficBytes.sum();
+    }
+
+    /// The number of requests that have carried [#trafficBytes].
+    public long requests() {
+        return requests.sum();
     }
 
     void setSize(long bytes) {

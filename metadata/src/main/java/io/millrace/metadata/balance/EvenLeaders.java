@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// Makes another replica the preferred leader where a node leads more partitions, or more traffic, than others.
 /// Nothing is copied; leadership follows at the next election of preferred leaders.
 ///
-/// Invariant: each move makes the nodes more even, in partitions and traffic together, so the moves come to an
-/// end.
+/// Invariant: each move makes the nodes more even, in partitions, bytes and requests together, so the moves come
+/// to an end.
 final class EvenLeaders implements BalanceRule {
 
     private static final long MIB = 1L << 20;
@@ -19,6 +19,7 @@ final class EvenLeaders implements BalanceRule {
     private static final int TOLERATED_LEADERS = 2;
     private static final double TOLERATED_SHARE_OF_LEADERS = 0.1;
     private static final long TOLERATED_BYTES_PER_SECOND = MIB;
+    private static final long TOLERATED_REQUESTS_PER_SECOND = 1_000;
     private static final double TOLERATED_SHARE_OF_TRAFFIC = 0.2;
 
     /// Smaller improvements are rounding errors.
@@ -26,14 +27,21 @@ final class EvenLeaders implements BalanceRule {
 
     private final PlannedCluster cluster;
     private final Quantity leaders;
-    private final Quantity traffic;
+    private final Quantity bytes;
+    private final Quantity requests;
     private final List<PlannedPartition> movable;
 
     EvenLeaders(PlannedCluster cluster) {
         this.cluster = cluster;
         var nodes = cluster.availableNodes();
         this.leaders = leaders(nodes);
-        this.traffic = new Quantity(
+        this.requests = new Quantity(
+                nodes,
+                PlannedNode::ledRequestsPerSecond,
+                _ -> 1,
+                TOLERATED_REQUESTS_PER_SECOND,
+                TOLERATED_SHARE_OF_TRAFFIC);
+        this.bytes = new Quantity(
                 nodes, PlannedNode::ledBytesPerSecond, _ -> 1, TOLERATED_BYTES_PER_SECOND, TOLERATED_SHARE_OF_TRAFFIC);
         this.movable = cluster.partitions().stream()
                 .filter(partition ->
@@ -51,10 +59,14 @@ final class EvenLeaders implements BalanceRule {
         var move = leaders.findMove(pair ->
                 findMove(pair, pair.describe("node %d leads %d partitions, node %d leads %d", PlannedNode::leaders)));
         if (move != null) return move;
-        return traffic.findMove(pair -> findMove(
+        move = bytes.findMove(pair -> findMove(
                 pair,
                 pair.describe(
                         "node %d serves %d MiB/s, node %d serves %d MiB/s", node -> node.ledBytesPerSecond() / MIB)));
+        if (move != null) return move;
+        return requests.findMove(pair -> findMove(
+                pair,
+                pair.describe("node %d serves %d requests/s, node %d serves %d", PlannedNode::ledRequestsPerSecond)));
     }
 
     /// Null if no partition improves the balance.
@@ -75,7 +87,10 @@ final class EvenLeaders implements BalanceRule {
             if (partition.replicas().getFirst() != pair.source()
                     || !partition.replicas().contains(pair.target())) continue;
             double change = leaders.changeOfUnevenness(pair, 1)
-                    + traffic.changeOfUnevenness(pair, (double) partition.bytesPerSecond());
+                    + bytes.changeOfUnevenness(
+                            pair, (double) partition.traffic().bytesPerSecond())
+                    + requests.changeOfUnevenness(
+                            pair, (double) partition.traffic().requestsPerSecond());
             if (change < bestChange) {
                 best = partition;
                 bestChange = change;

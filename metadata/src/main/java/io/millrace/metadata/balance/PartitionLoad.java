@@ -2,15 +2,15 @@ package io.millrace.metadata.balance;
 
 /// What one replica of a partition costs its node.
 ///
-/// @param sizeBytes      the size of the log on disk
-/// @param bytesPerSecond the traffic with clients, in and out; 0 for a follower
-/// @param isDiskFull     whether the disk that the replica is on takes no more records
-public record PartitionLoad(long sizeBytes, long bytesPerSecond, boolean isDiskFull) {
+/// @param sizeBytes  the size of the log on disk
+/// @param traffic    none for a follower
+/// @param isDiskFull whether the disk that the replica is on takes no more records
+public record PartitionLoad(long sizeBytes, Traffic traffic, boolean isDiskFull) {
 
-    static final PartitionLoad NONE = new PartitionLoad(0, 0);
+    static final PartitionLoad NONE = new PartitionLoad(0);
 
-    /// On a disk with space.
-    public PartitionLoad(long sizeBytes, long bytesPerSecond) {
-        this(sizeBytes, bytesPerSecond, false);
+    /// Without traffic, on a disk with space.
+    public PartitionLoad(long sizeBytes) {
+        this(sizeBytes, Traffic.NONE, false);
     }
 }

@@ -63,7 +63,7 @@ final class PlannedCluster {
             var partition = new PlannedPartition(id, topic.name(), factor, state, replicas, load);
             partitions.add(partition);
             for (var node : replicas) node.addReplica(load.sizeBytes(), storedBytes(id, node.id()));
-            if (!replicas.isEmpty()) replicas.getFirst().addLeader(load.bytesPerSecond());
+            if (!replicas.isEmpty()) replicas.getFirst().addLeader(load.traffic());
         }
     }
 
@@ -115,8 +115,8 @@ final class PlannedCluster {
         long sizeBytes = partition.sizeBytes();
         for (var node : before) if (!replicas.contains(node)) node.removeReplica(sizeBytes);
         for (var node : replicas) if (!before.contains(node)) node.addReplica(sizeBytes, 0);
-        if (!before.isEmpty()) before.getFirst().removeLeader(partition.bytesPerSecond());
-        replicas.getFirst().addLeader(partition.bytesPerSecond());
+        if (!before.isEmpty()) before.getFirst().removeLeader(partition.traffic());
+        replicas.getFirst().addLeader(partition.traffic());
         partition.setReplicas(replicas);
         return new Move(partition.id(), partition.topic(), ids(before), ids(replicas), reason, explanation, sizeBytes);
     }

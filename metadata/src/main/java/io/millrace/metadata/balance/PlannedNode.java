@@ -37,7 +37,7 @@ final class PlannedNode implements ReplicaCandidate {
     private int replicas;
     private int leaders;
     private long storedBytes;
-    private long ledBytesPerSecond;
+    private Traffic ledTraffic = Traffic.NONE;
 
     PlannedNode(Node node, Availability availability, NodeSettings settings, NodeLoad load) {
         this.id = node.id();
@@ -126,9 +126,14 @@ final class PlannedNode implements ReplicaCandidate {
         return storedBytes;
     }
 
-    /// The traffic of the partitions whose preferred leader it is.
+    /// Of the partitions whose preferred leader it is.
     long ledBytesPerSecond() {
-        return ledBytesPerSecond;
+        return ledTraffic.bytesPerSecond();
+    }
+
+    /// Of the partitions whose preferred leader it is.
+    long ledRequestsPerSecond() {
+        return ledTraffic.requestsPerSecond();
     }
 
     /// The size of its disk, or `otherwise` if that is unknown.
@@ -160,13 +165,13 @@ final class PlannedNode implements ReplicaCandidate {
         storedBytes -= sizeBytes;
     }
 
-    void addLeader(long bytesPerSecond) {
+    void addLeader(Traffic traffic) {
         leaders++;
-        ledBytesPerSecond += bytesPerSecond;
+        ledTraffic = ledTraffic.plus(traffic);
     }
 
-    void removeLeader(long bytesPerSecond) {
+    void removeLeader(Traffic traffic) {
         leaders--;
-        ledBytesPerSecond -= bytesPerSecond;
+        ledTraffic = ledTraffic.minus(traffic);
     }
 }

@@ -54,8 +54,8 @@ final class PlannedPartition {
         return load.sizeBytes();
     }
 
-    long bytesPerSecond() {
-        return load.bytesPerSecond();
+    Traffic traffic() {
+        return load.traffic();
     }
 
     /// The preferred leader first.

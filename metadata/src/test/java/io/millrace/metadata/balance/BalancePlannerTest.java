@@ -7,6 +7,7 @@ import io.millrace.model.balance.MoveReason;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class BalancePlannerTest {
@@ -252,6 +253,25 @@ final class BalancePlannerTest {
         assertEquals(0, moves.getFirst().copiedBytes());
         moves.forEach(layout::apply);
         assertEquals(List.of(), layout.plan(1));
+    }
+
+    @Test
+    void smallRequestsAreSpreadOverTheLeaders() {
+        var layout = TestLayout.withNodes(1, 2);
+        for (int i = 0; i < 8; i++) {
+            layout.addTopic("topic-" + i, i % 2 == 0 ? List.of(1, 2) : List.of(2, 1));
+            layout.setLoad("topic-" + i, 0, 0, new Traffic(100_000, i % 2 == 0 ? 5_000 : 1));
+        }
+        var moves = layout.plan(1_000);
+        assertEquals(
+                "node 1 serves 20000 requests/s, node 2 serves 4",
+                moves.getFirst().explanation());
+        moves.forEach(layout::apply);
+        assertEquals(List.of(), layout.plan(1));
+        long busyOnSecond = Stream.of(0, 2, 4, 6)
+                .filter(i -> layout.replicas("topic-" + i, 0).getFirst() == 2)
+                .count();
+        assertEquals(2, busyOnSecond);
     }
 
     @Test

@@ -96,7 +96,11 @@ final class TestLayout {
     }
 
     void setLoad(String topic, int partition, long sizeBytes, long bytesPerSecond) {
-        loads.put(new PartitionId(id(topic), partition), new PartitionLoad(sizeBytes, bytesPerSecond));
+        setLoad(topic, partition, sizeBytes, new Traffic(bytesPerSecond, 0));
+    }
+
+    void setLoad(String topic, int partition, long sizeBytes, Traffic traffic) {
+        loads.put(new PartitionId(id(topic), partition), new PartitionLoad(sizeBytes, traffic, false));
     }
 
     /// The first `limit` moves of a new plan.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
+import io.millrace.metadata.balance.Traffic;
 import io.millrace.metadata.controller.ControllerResponse.ElectedLeader;
 import io.millrace.metadata.controller.ControllerResponse.LeadersElected;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
@@ -95,7 +96,7 @@ class LeaderElectionsTest {
 
     private static NodeLoad load(long sizeBytes, boolean isDiskFull) {
         var id = new PartitionId(TestController.id("orders"), 0);
-        return new NodeLoad(-1, -1, Map.of(id, new PartitionLoad(sizeBytes, 0, isDiskFull)));
+        return new NodeLoad(-1, -1, Map.of(id, new PartitionLoad(sizeBytes, Traffic.NONE, isDiskFull)));
     }
 
     /// Changes nothing.

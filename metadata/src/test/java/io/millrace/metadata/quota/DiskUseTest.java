@@ -45,10 +45,10 @@ class DiskUseTest {
 
     private static NodeLoad load(long orders0, long orders1, long testOrders) {
         var partitions = new HashMap<PartitionId, PartitionLoad>();
-        partitions.put(new PartitionId(ORDERS, 0), new PartitionLoad(orders0, 0));
-        partitions.put(new PartitionId(ORDERS, 1), new PartitionLoad(orders1, 0));
-        partitions.put(new PartitionId(TEST_ORDERS, 0), new PartitionLoad(testOrders, 0));
-        partitions.put(new PartitionId(OTHER, 0), new PartitionLoad(1_000_000, 0));
+        partitions.put(new PartitionId(ORDERS, 0), new PartitionLoad(orders0));
+        partitions.put(new PartitionId(ORDERS, 1), new PartitionLoad(orders1));
+        partitions.put(new PartitionId(TEST_ORDERS, 0), new PartitionLoad(testOrders));
+        partitions.put(new PartitionId(OTHER, 0), new PartitionLoad(1_000_000));
         return new NodeLoad(-1, -1, partitions);
     }
 

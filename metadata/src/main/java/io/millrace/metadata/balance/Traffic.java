@@ -1,0 +1,18 @@
+package io.millrace.metadata.balance;
+
+/// The produce and fetch requests that a leader serves. Many small requests cost much CPU time with few bytes.
+///
+/// @param bytesPerSecond    records in and out
+/// @param requestsPerSecond requests with records; one for several partitions counts for each of them
+public record Traffic(long bytesPerSecond, long requestsPerSecond) {
+
+    public static final Traffic NONE = new Traffic(0, 0);
+
+    Traffic plus(Traffic other) {
+        return new Traffic(bytesPerSecond + other.bytesPerSecond, requestsPerSecond + other.requestsPerSecond);
+    }
+
+    Traffic minus(Traffic other) {
+        return new Traffic(bytesPerSecond - other.bytesPerSecond, requestsPerSecond - other.requestsPerSecond);
+    }
+}
