@@ -92,7 +92,7 @@ public final class NodeRemoval {
         boolean mayBeVoter = voters.isEmpty() || voters.contains(id);
         if (isEmptied && replicas == 0 && mayBeVoter)
             return rejected(
-                    "Node %1$d is empty, but still a voter of the metadata quorum; try again in a few seconds. Another running node has to take its place: start or remove nodes that are down."
+                    "Node %1$d is empty, but still a voter of the metadata quorum. Another running node takes its place within seconds; if there is none, start one that is down, or let a new one join."
                             .formatted(id));
         if (!isEmptied || replicas > 0)
             return rejected(

@@ -22,8 +22,8 @@ public final class VoterSelection {
 
     /// The target voters, sorted. Current voters stay while they are registered and not too many. New ones are
     /// active nodes, preferably from other racks. Nodes that are being emptied leave, except the leader: it first
-    /// has to hand over to another voter. They also wait for a successor that is down, if otherwise the metadata
-    /// would depend on one disk.
+    /// has to hand over to another voter. An emptied voter also stays while the nodes that could replace it are
+    /// down, if the metadata would otherwise depend on one disk.
     ///
     /// @param current the current voters
     /// @param leader  the leader of the metadata log; always in the result
@@ -52,10 +52,14 @@ public final class VoterSelection {
                 .toList();
     }
 
+    /// Those that are up come first.
     private static List<Integer> emptiedVoters(ClusterImage image, List<Integer> current) {
         return current.stream()
                 .distinct()
-                .filter(id -> image.node(id).isPresent() && !isCandidate(image, id))
+                .filter(id -> !isCandidate(image, id))
+                .flatMap(id -> image.node(id).stream())
+                .sorted(Comparator.comparing(Node::isFenced).thenComparingInt(Node::id))
+                .map(Node::id)
                 .toList();
     }
 

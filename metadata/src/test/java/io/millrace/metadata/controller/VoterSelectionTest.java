@@ -68,7 +68,7 @@ class VoterSelectionTest {
     }
 
     @Test
-    void anEmptiedVoterWaitsForItsSuccessorRatherThanLeaveASingleVoter() {
+    void anEmptiedVoterWaitsForItsReplacementRatherThanLeaveASingleVoter() {
         var cluster = TestController.createWithNodes(1, 2, 3, 4);
         cluster.fence(4);
         empty(cluster, 2);
@@ -83,6 +83,14 @@ class VoterSelectionTest {
         cluster.fence(6);
         empty(cluster, 2);
         assertEquals(List.of(1, 3, 4), next(cluster, 1, 1, 2, 3, 4, 5));
+    }
+
+    @Test
+    void ofEmptiedVotersTheActiveOnesStay() {
+        var cluster = TestController.createWithNodes(1, 2, 3, 4, 5, 6);
+        for (int id : List.of(2, 3, 4)) empty(cluster, id);
+        for (int id : List.of(2, 5, 6)) cluster.fence(id);
+        assertEquals(List.of(1, 3, 5), next(cluster, 1, 1, 2, 3, 4, 5));
     }
 
     /// A leader cannot leave the voters by itself.
