@@ -95,7 +95,7 @@ final class NodePreStop extends AdminCommand {
         var emptying = new NodeEmptying(this, admin, node, EmptyNode.ANY_NODE_OR_NONE);
         awaitPossible(emptying);
         emptying.run();
-        NodeUnregistration.remove(admin, node);
+        NodeUnregistration.remove(this, admin, node);
         markRemoved();
         if (json) print(Json.object("pod", podName(), "removed", id));
         else out().println("removed node " + id);

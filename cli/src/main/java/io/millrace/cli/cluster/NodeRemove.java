@@ -3,6 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
+import io.millrace.cli.query.BalanceQuery;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.NodeQueries.State;
@@ -66,7 +67,7 @@ final class NodeRemove extends AdminCommand {
         options.confirmation.require(
                 context(), "Remove node %d? It cannot rejoin with its current data.".formatted(id));
         if (!isStopped) emptying.run();
-        NodeUnregistration.remove(admin, node);
+        NodeUnregistration.remove(this, admin, node);
         if (json) print(Json.object("removed", id));
         else out().println("removed node " + id);
         return ExitCode.OK;
@@ -84,10 +85,14 @@ final class NodeRemove extends AdminCommand {
 
     /// What the user can do about the obstacles of `plan`, besides adding a node.
     private Optional<String> alternative(BalancePlan plan, Admin admin, List<RegisteredNode> nodes) throws Exception {
-        if (plan.obstacles().isEmpty() || mayReduceCopies) return Optional.empty();
+        if (plan.obstacles().isEmpty()) return Optional.empty();
         var fewer = fewerCopies(admin, nodes);
-        return fewer.partitions().isEmpty()
-                ? Optional.empty()
-                : Optional.of("accept fewer copies: millrace node remove %d --fewer-copies: %s".formatted(id, fewer));
+        var reduced = BalanceQuery.plan(admin, new EmptyNode(id, EmptyNode.ANY_NODE_OR_NONE));
+        if (reduced.obstacles().isEmpty() && !fewer.partitions().isEmpty())
+            return Optional.of("accept that %s: millrace node remove %d --fewer-copies".formatted(fewer, id));
+        return nodes.stream()
+                .filter(other -> other.id() != id && other.state() == State.FENCED)
+                .findFirst()
+                .map(stopped -> "start node %d again".formatted(stopped.id()));
     }
 }

@@ -59,7 +59,7 @@ final class NodeReplace extends AdminCommand {
                 context(),
                 "Replace node %d by node %d? Node %1$d cannot rejoin with its current data.".formatted(old, successor));
         emptying.run();
-        NodeUnregistration.remove(admin, node);
+        NodeUnregistration.remove(this, admin, node);
         if (json) print(Json.object("removed", old, "replacedBy", successor));
         else out().println("replaced node %d by node %d".formatted(old, successor));
         return ExitCode.OK;

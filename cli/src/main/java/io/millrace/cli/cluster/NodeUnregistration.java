@@ -6,6 +6,7 @@ import io.millrace.cli.query.NodeQueries.State;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -18,19 +19,23 @@ final class NodeUnregistration {
     /// controller.
     private static final Duration HANDOVER_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final long RETRY_INTERVAL_NS = Duration.ofMillis(500).toNanos();
+    private static final long RETRY_INTERVAL_NS = Duration.ofSeconds(1).toNanos();
+
+    /// A handover usually needs fewer attempts. After this one, the user is told what the command waits for.
+    private static final int REPORTED_ATTEMPT = 4;
 
     private NodeUnregistration() {}
 
-    static void remove(Admin admin, RegisteredNode node) throws Exception {
-        remove(node, () -> AdminCommand.await(admin.unregisterBroker(node.id()).all()));
+    static void remove(AdminCommand command, Admin admin, RegisteredNode node) throws Exception {
+        remove(node, () -> AdminCommand.await(admin.unregisterBroker(node.id()).all()), command::note);
     }
 
-    /// @param request sends one UnregisterBroker request, and throws the error of its response
-    static void remove(RegisteredNode node, Callable<?> request) throws Exception {
+    /// @param request  sends one UnregisterBroker request, and throws the error of its response
+    /// @param progress receives a line for the user
+    static void remove(RegisteredNode node, Callable<?> request, Consumer<String> progress) throws Exception {
         boolean isStopped = node.state() == State.FENCED;
         long deadlineNs = System.nanoTime() + HANDOVER_TIMEOUT.toNanos();
-        while (true) {
+        for (int attempt = 1; ; attempt++) {
             try {
                 request.call();
                 return;
@@ -38,6 +43,7 @@ final class NodeUnregistration {
                 return; // the response to an earlier attempt was lost
             } catch (InvalidRequestException | NotControllerException e) {
                 if (isStopped || System.nanoTime() - deadlineNs > 0) throw e;
+                if (attempt == REPORTED_ATTEMPT) progress.accept("waiting: " + e.getMessage());
             }
             LockSupport.parkNanos(RETRY_INTERVAL_NS);
         }

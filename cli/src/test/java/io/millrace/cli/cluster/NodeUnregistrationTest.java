@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.NodeQueries.State;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import org.apache.kafka.common.Node;
@@ -15,13 +17,17 @@ import org.junit.jupiter.api.Test;
 
 class NodeUnregistrationTest {
     private final Queue<Errors> responses = new ArrayDeque<>();
+    private final List<String> progress = new ArrayList<>();
 
     private void remove(State state, Errors... codes) throws Exception {
         responses.addAll(List.of(codes));
-        NodeUnregistration.remove(new RegisteredNode(new Node(1, "localhost", 9092), state, ""), () -> {
-            responses.remove().maybeThrow();
-            return null;
-        });
+        NodeUnregistration.remove(
+                new RegisteredNode(new Node(1, "localhost", 9092), state, ""),
+                () -> {
+                    responses.remove().maybeThrow();
+                    return null;
+                },
+                progress::add);
     }
 
     /// The node that is removed may be the controller, and then hands over to another one.
@@ -30,6 +36,14 @@ class NodeUnregistrationTest {
         remove(State.UP, Errors.INVALID_REQUEST, Errors.NOT_CONTROLLER, Errors.NONE);
 
         assertEquals(List.of(), List.copyOf(responses));
+    }
+
+    @Test
+    void aLongWaitIsExplainedOnce() throws Exception {
+        responses.addAll(Collections.nCopies(5, Errors.NOT_CONTROLLER));
+        remove(State.UP, Errors.NONE);
+
+        assertEquals(List.of("waiting: " + Errors.NOT_CONTROLLER.message()), progress);
     }
 
     @Test
