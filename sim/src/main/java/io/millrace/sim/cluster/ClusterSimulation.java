@@ -142,7 +142,7 @@ public final class ClusterSimulation {
     }
 
     private void startUncleanElections() {
-        var partitions = invariantChecker.needUncleanElection();
+        var partitions = invariantChecker.partitionsForUncleanElection();
         if (partitions.isEmpty()) return;
         nodes.stream()
                 .filter(node -> !invariantChecker.isRemoved(node.id()))

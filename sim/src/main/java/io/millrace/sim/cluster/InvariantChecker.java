@@ -54,9 +54,12 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
         }
     }
 
-    private static ReplicaSetChecker newChecker(Partition partition, ClusterImage image) {
+    private ReplicaSetChecker newChecker(Partition partition, ClusterImage image) {
         return new ReplicaSetChecker(
-                partition.id(), !partition.deletions().areAllowed(), isInPageCache(partition.topic(), image));
+                partition.id(),
+                !partition.deletions().areAllowed(),
+                isInPageCache(partition.topic(), image),
+                replacedDisks());
     }
 
     private static boolean isInPageCache(String topic, ClusterImage image) {
@@ -107,9 +110,9 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
     }
 
     /// The partitions for [UncleanElections], by topic name and index.
-    List<TopicPartitionRef> needUncleanElection() {
+    List<TopicPartitionRef> partitionsForUncleanElection() {
         return partitions.entrySet().stream()
-                .filter(entry -> entry.getValue().needsUncleanElection(latestImage, replacedDisks()))
+                .filter(entry -> entry.getValue().needsUncleanElection(latestImage))
                 .map(Map.Entry::getKey)
                 .map(id -> new TopicPartitionRef(
                         latestImage.topic(id.topicId()).orElseThrow().name(), id.index()))

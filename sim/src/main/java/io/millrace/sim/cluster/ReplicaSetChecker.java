@@ -24,6 +24,7 @@ final class ReplicaSetChecker {
     private final PartitionId id;
     private final BatchLineage lineage;
     private final boolean isInPageCache;
+    private final List<Integer> lostBefore;
     private final Map<Integer, ReplicaModel> replicas = new TreeMap<>();
     private final Map<Integer, HostProcess> leaderByEpoch = new HashMap<>();
     private int latestEpoch = -1;
@@ -34,7 +35,9 @@ final class ReplicaSetChecker {
     ///
     /// @param isCompacted   whether the topic is compacted
     /// @param isInPageCache whether its records count as durable before they are synced
-    ReplicaSetChecker(PartitionId id, boolean isCompacted, boolean isInPageCache) {
+    /// @param lostBefore    the nodes that have lost a disk before any replica of the partition was open
+    ReplicaSetChecker(PartitionId id, boolean isCompacted, boolean isInPageCache, List<Integer> lostBefore) {
+        this.lostBefore = lostBefore;
         this.id = id;
         this.lineage = new BatchLineage(id, isCompacted);
         this.isInPageCache = isInPageCache;
@@ -153,9 +156,7 @@ final class ReplicaSetChecker {
     }
 
     /// Whether the partition needs one of the [UncleanElections].
-    ///
-    /// @param replacedDisks the nodes that have ever lost a disk
-    boolean needsUncleanElection(ClusterImage image, List<Integer> replacedDisks) {
+    boolean needsUncleanElection(ClusterImage image) {
         var state = state(image);
         return state != null
                 && !state.hasLeader()
@@ -163,7 +164,7 @@ final class ReplicaSetChecker {
                 && isInPageCache
                 && committedEnd == 0
                 && state.replicas().size() > 1
-                && state.replicas().stream().anyMatch(replacedDisks::contains);
+                && state.replicas().stream().anyMatch(lostBefore::contains);
     }
 
     private static boolean isElectable(ReplicaModel replica, PartitionState state) {
