@@ -68,6 +68,7 @@ class ClusterLoad {
     /// The longest latency of each step.
     private final List<Long> waitsMs = new ArrayList<>();
     private final HashSet<Long> consumed = new HashSet<>();
+    private boolean hasTimedOut;
     private volatile boolean isStopping;
     private volatile boolean isReadComplete;
     private volatile long sent;
@@ -169,7 +170,7 @@ class ClusterLoad {
         return "created %d partitions".formatted(count);
     }
 
-    private static String awaitBalance(Admin admin) throws Exception {
+    private String awaitBalance(Admin admin) throws Exception {
         long startNs = System.nanoTime();
         while (true) {
             int nodes = admin.describeCluster().nodes().get().size();
@@ -184,7 +185,7 @@ class ClusterLoad {
             var elapsed = Duration.ofNanos(System.nanoTime() - startNs);
             var state = "after %d s the nodes lead %s and hold %s".formatted(elapsed.toSeconds(), leading, holding);
             if (isBalanced(leading, nodes) && isBalanced(holding, nodes)) return "balanced: " + state;
-            if (elapsed.compareTo(BALANCE_TIMEOUT) > 0) return "not balanced: " + state;
+            if (elapsed.compareTo(BALANCE_TIMEOUT) > 0) return timedOut("not balanced: " + state);
             LockSupport.parkNanos(500_000_000);
         }
     }
@@ -212,7 +213,7 @@ class ClusterLoad {
         }
     }
 
-    private static String awaitInSync(Admin admin, int copies) throws Exception {
+    private String awaitInSync(Admin admin, int copies) throws Exception {
         long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() < deadlineNs) {
             boolean isInSync = describeAll(admin).stream()
@@ -223,7 +224,13 @@ class ClusterLoad {
             if (isInSync) return "all partitions have %d copies in sync".formatted(copies);
             LockSupport.parkNanos(100_000_000);
         }
-        return "not in sync after " + TIMEOUT;
+        return timedOut("not in sync after " + TIMEOUT);
+    }
+
+    /// The test goes on, so that the records are checked, and fails at its end.
+    private String timedOut(String message) {
+        hasTimedOut = true;
+        return "FAILED: " + message;
     }
 
     private void report(String step) {
@@ -266,6 +273,6 @@ class ClusterLoad {
         System.out.printf(
                 "%d records: %d failed, %d lost, repeated or out of order, %d not seen by the group; longest wait per step: median %d ms, p99 %d ms%n",
                 sent, failures.get(), wrong, sent - consumed.size(), waitsMs.get(waitsMs.size() / 2), p99);
-        return failures.get() == 0 && wrong == 0 && consumed.size() == sent && p99 <= MAX_WAIT_MS;
+        return !hasTimedOut && failures.get() == 0 && wrong == 0 && consumed.size() == sent && p99 <= MAX_WAIT_MS;
     }
 }
