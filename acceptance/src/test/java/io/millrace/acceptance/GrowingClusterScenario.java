@@ -27,6 +27,7 @@ class GrowingClusterScenario {
             cluster.run("topic", "create", "cache", "--replicas", "1");
             try (var admin = TestTopics.admin(cluster.bootstrap())) {
                 TestTopics.get(admin.alterConsumerGroupOffsets(GROUP, POSITION).all());
+                TestTopics.get(admin.fenceProducers(List.of("payments")).all()); // creates __transaction_state
             }
             cluster.join();
             cluster.join();
@@ -45,7 +46,7 @@ class GrowingClusterScenario {
     }
 
     private static boolean hasCopies(DevCluster cluster) {
-        return List.of("orders", "__consumer_offsets").stream()
+        return List.of("orders", "__consumer_offsets", "__transaction_state").stream()
                 .flatMap(topic -> replicaCounts(cluster, topic).stream())
                 .allMatch(count -> count == 3);
     }

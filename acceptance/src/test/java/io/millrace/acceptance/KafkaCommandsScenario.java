@@ -217,6 +217,29 @@ class KafkaCommandsScenario {
                         ".* 'millrace node remove 7' removes the node\\."));
     }
 
+    @Test
+    @MillraceOnly("Kafka changes the voters")
+    void addingAVoterSaysHowToAddANode(BrokerProcess broker) throws IOException {
+        var directory = TempDirectories.createTemporary("tools");
+        Files.writeString(
+                directory.resolve("meta.properties"),
+                "version=1%nnode.id=7%ncluster.id=%s%ndirectory.id=%s%n"
+                        .formatted(Uuid.randomUuid(), Uuid.randomUuid()));
+        var settings = Files.writeString(directory.resolve("controller.properties"), """
+                process.roles=controller
+                node.id=7
+                controller.listener.names=CONTROLLER
+                listeners=CONTROLLER://127.0.0.1:9093
+                log.dirs=%s
+                """.formatted(directory));
+        run(
+                broker,
+                fails(
+                        "MetadataQuorumCommand --command-config " + settings + " add-controller",
+                        ".* see 'millrace cluster invite'\\."));
+        TempDirectories.delete(directory);
+    }
+
     /// The features have the levels of Kafka 4.4. It refuses the same changes, and those that it allows are tested
     /// only for the level that a feature has already.
     @Test
