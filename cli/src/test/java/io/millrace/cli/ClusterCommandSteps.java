@@ -196,6 +196,8 @@ public final class ClusterCommandSteps {
     public void removesStoppedNode(int gone, int up) {
         var refused = run("node", "remove", "" + up, "--yes").exits(ExitCode.FAILED);
         assertTrue(refused.err().contains("node " + up + " cannot be emptied: "), refused.err());
+        assertTrue(refused.err().contains("start node " + gone + " again"), refused.err());
+        assertFalse(refused.err().contains("--fewer-copies"), refused.err());
         assertNull(node(up).get("movesTo"), "nothing was changed");
         assertEquals(
                 "removed node " + gone + "\n",

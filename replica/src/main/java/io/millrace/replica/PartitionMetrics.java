@@ -27,7 +27,7 @@ public final class PartitionMetrics {
         requests.increment();
     }
 
-    /// Counts bytes sent to a consumer or follower; any thread.
+    /// Counts bytes sent to a consumer; any thread.
     public void countBytesOut(int bytes) {
         topic.countBytesOut(bytes);
         trafficBytes.add(bytes);

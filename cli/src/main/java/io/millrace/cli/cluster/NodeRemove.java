@@ -83,16 +83,19 @@ final class NodeRemove extends AdminCommand {
         return FewerCopies.afterRemoval(id, nodes, TopicQueries.describeAll(admin));
     }
 
-    /// What the user can do about the obstacles of `plan`, besides adding a node.
+    /// What the user can do about the obstacles of `plan`, besides adding a node. Those of a stopped node say it
+    /// themselves.
     private Optional<String> alternative(BalancePlan plan, Admin admin, List<RegisteredNode> nodes) throws Exception {
-        if (plan.obstacles().isEmpty()) return Optional.empty();
+        var stopped = nodes.stream()
+                .filter(node -> node.state() == State.FENCED)
+                .map(RegisteredNode::id)
+                .toList();
+        if (plan.obstacles().isEmpty() || stopped.contains(id)) return Optional.empty();
+        if (!stopped.isEmpty()) return Optional.of("start node %d again".formatted(stopped.getFirst()));
         var fewer = fewerCopies(admin, nodes);
         var reduced = BalanceQuery.plan(admin, new EmptyNode(id, EmptyNode.ANY_NODE_OR_NONE));
-        if (reduced.obstacles().isEmpty() && !fewer.partitions().isEmpty())
-            return Optional.of("accept that %s: millrace node remove %d --fewer-copies".formatted(fewer, id));
-        return nodes.stream()
-                .filter(other -> other.id() != id && other.state() == State.FENCED)
-                .findFirst()
-                .map(stopped -> "start node %d again".formatted(stopped.id()));
+        return reduced.obstacles().isEmpty() && !fewer.partitions().isEmpty()
+                ? Optional.of("accept that %s: millrace node remove %d --fewer-copies".formatted(fewer, id))
+                : Optional.empty();
     }
 }
