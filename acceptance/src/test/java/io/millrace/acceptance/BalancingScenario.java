@@ -43,7 +43,8 @@ class BalancingScenario {
     private static void kafkasToolElectsPreferredLeaders(DevCluster cluster, Admin admin) {
         cluster.run("node", "drain", "2");
         Await.until("other leaders than the preferred ones", () -> !arePreferredLeading(admin));
-        cluster.run("node", "drain", "2", "--undo");
+        // unlike `node drain --undo`, this elects no leaders
+        cluster.run("config", "unset", "leadership.allowed", "--broker", "2");
         var outcome = KafkaCommandRun.run(
                         cluster.bootstrap(),
                         List.of("LeaderElectionCommand --election-type preferred --all-topic-partitions"))

@@ -142,7 +142,9 @@ final class DevCluster implements AutoCloseable {
             var command = new ArrayList<>(List.of(printed));
             command.set(0, Millrace.launcher().toString()); // the printed path may be relative to another directory
             int id = processes.size() + joinedAddresses.size() + 1;
-            restarted.put(id, ChildProcess.start("node " + id, home, command));
+            var node = ChildProcess.start("node " + id, home, command);
+            restarted.put(id, node);
+            node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("is ready")));
             joinedAddresses.add(command.get(command.indexOf("--listen") + 1));
         }
         run("cluster", "wait");
