@@ -49,7 +49,9 @@ class NewNodeOptionsTest {
     void anUnclearValueDoesNotTurnSecurityOff() {
         for (var value : List.of("flase", "")) {
             var refusal = assertThrows(StartupException.class, () -> options("--insecure=" + value));
-            assertTrue(refusal.getMessage().startsWith("--insecure is true or false, not '" + value + "'"), value);
+            assertTrue(
+                    String.valueOf(refusal.getMessage()).startsWith("--insecure is true or false, not '" + value + "'"),
+                    value);
         }
     }
 }
