@@ -2,10 +2,12 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.controller.ClusterCommand.HashImage;
 import io.millrace.metadata.controller.ControllerCommand;
+import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.NodeCommand.ActivateNode;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
+import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
 import io.millrace.metadata.image.ClusterImage;
@@ -19,8 +21,10 @@ import io.millrace.quorum.QuorumMessages.HeartbeatResponse;
 import io.millrace.quorum.QuorumMessages.HeartbeatResult;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,6 +144,19 @@ final class NodeLivenessMonitor {
             if (node.isFenced() && id != self && contactedNodes.add(id))
                 processProbe.connect(id).thenAccept(_ -> contactedNodes.remove(id));
         }
+    }
+
+    /// Refuses the removal of a node that seems to have stopped, but keeps the quorum alive: a node is also fenced
+    /// while it starts or stops. Its process would end, and the voters could never be changed again.
+    Optional<ControllerResponse> findRefusal(ControllerCommand command) {
+        if (!(command instanceof UnregisterNode(int id))) return Optional.empty();
+        boolean isInactive =
+                metadataCache.newest().node(id).filter(node -> !node.isActive()).isPresent();
+        if (!isInactive || !voterReconfiguration.isNeededForMajority(id)) return Optional.empty();
+        return Optional.of(new Refused(
+                Errors.INVALID_REQUEST,
+                "Node %d is starting or stopping, and the metadata quorum has no majority without it; try again when it and the other voters are up."
+                        .formatted(id)));
     }
 
     boolean mayRetireVoter(int node) {

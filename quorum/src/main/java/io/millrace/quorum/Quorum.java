@@ -214,7 +214,7 @@ public final class Quorum implements AutoCloseable {
         if (localLog == null || !localLog.localController().isLeading()) return false;
         var controller = localLog.localController();
         if (peers == null) controller.decide(command, callback);
-        else peers.complete(command).thenAccept(completed -> controller.decide(completed, callback));
+        else peers.decide(command, controller, callback);
         return true;
     }
 

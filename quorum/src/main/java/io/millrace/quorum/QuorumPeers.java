@@ -279,9 +279,17 @@ public final class QuorumPeers {
         return response;
     }
 
+    /// Lets the controller of this node decide a command, unless the state of the voters forbids it.
+    void decide(ControllerCommand command, LocalController controller, Consumer<ControllerResponse> callback) {
+        complete(command)
+                .thenAccept(completed -> Optional.ofNullable(livenessMonitor)
+                        .flatMap(monitor -> monitor.findRefusal(completed))
+                        .ifPresentOrElse(callback, () -> controller.decide(completed, callback)));
+    }
+
     /// Adds to a command for this controller what only the controller knows. Completes when it may be decided, see
     /// [ReplicaRemovals].
-    Promise<ControllerCommand> complete(ControllerCommand command) {
+    private Promise<ControllerCommand> complete(ControllerCommand command) {
         if (livenessMonitor == null) return Promise.completed(command);
         return switch (command) {
             case UpdateFeatures update -> Promise.completed(update.withMaxLevels(livenessMonitor.maxLevels()));

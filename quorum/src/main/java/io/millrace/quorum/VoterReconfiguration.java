@@ -33,6 +33,9 @@ final class VoterReconfiguration {
     /// Whether the voters are being changed.
     private boolean isInProgress;
 
+    /// The voters after the change in progress; empty if there is none.
+    private List<Integer> pendingVoters = List.of();
+
     VoterReconfiguration(
             int self,
             Loop quorumLoop,
@@ -57,6 +60,7 @@ final class VoterReconfiguration {
         var wanted = VoterSelection.select(image, current, self);
         if (!wanted.equals(current)) {
             isInProgress = true;
+            pendingVoters = wanted;
             startVoters(current, wanted);
         } else if (!image.properties().voters().equals(current) && !isHandingOver(current)) {
             isInProgress = true;
@@ -73,6 +77,17 @@ final class VoterReconfiguration {
     boolean mayRetireVoter(int node) {
         var current = log.state().voters();
         return !isInProgress && current.contains(self) && !current.contains(node);
+    }
+
+    /// Whether there would be no majority without `node`: now, or after the change in progress.
+    boolean isNeededForMajority(int node) {
+        if (pendingVoters.contains(node) && isHandingOver(pendingVoters)) return true;
+        var state = log.state();
+        long othersInContact = state.voterStatuses().stream()
+                .filter(voter -> voter.node() != node && voter.contactAgeMs() < Quorum.SESSION_TIMEOUT.toMillis())
+                .count();
+        return state.voters().contains(node)
+                && othersInContact <= state.voters().size() / 2;
     }
 
     /// Has the new voters open their Raft logs, and then changes the voters.
@@ -136,6 +151,7 @@ final class VoterReconfiguration {
     }
 
     private void finishLater() {
+        pendingVoters = List.of();
         quorumLoop.schedule(RETRY_DELAY_NS, () -> isInProgress = false);
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
 import io.millrace.metadata.controller.ConfigCommand.Op;
 import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
@@ -216,6 +217,28 @@ class ClusterTest {
                 .recentEntries()
                 .filter(entries -> !entries.equals(ofFirstLog))
                 .isPresent());
+    }
+
+    /// A node is fenced while it starts, although it votes already.
+    @Test
+    void aFencedVoterThatTheQuorumNeedsIsNotRemoved() throws Exception {
+        begin(3);
+        var controller = controller();
+        nodes.remove(controller);
+        var stopped = nodes.removeLast();
+        nodes.add(controller);
+        var starting = nodes.getFirst();
+        stopped.kill();
+        starting.quorum.peers().markNotReady();
+        await(() -> {
+            controller.submit(new FenceNode(starting.id, starting.incarnation, "restarts"));
+            return controller.quorum.image().node(starting.id).orElseThrow().isFenced();
+        });
+        await(() -> controller.contactAgeMs(stopped.id) > Quorum.SESSION_TIMEOUT.toMillis());
+
+        var refused = assertInstanceOf(Refused.class, controller.submit(new UnregisterNode(starting.id)));
+        assertTrue(refused.message().contains("no majority without it"), refused::toString);
+        assertEquals(new ControllerResponse.Done(), controller.submit(new UnregisterNode(stopped.id)));
     }
 
     private void begin(int count) throws Exception {

@@ -111,10 +111,23 @@ final class QuorumNode implements AutoCloseable {
 
     /// The leader according to its own Raft log, -1 when unknown.
     int raftLeader() throws Exception {
+        return raftState().leader();
+    }
+
+    /// For how long this leader has not heard of a voter.
+    long contactAgeMs(int node) throws Exception {
+        return raftState().voterStatuses().stream()
+                .filter(voter -> voter.node() == node)
+                .findFirst()
+                .orElseThrow()
+                .contactAgeMs();
+    }
+
+    private MetadataLog.State raftState() throws Exception {
         var result = new CompletableFuture<MetadataLog.@Nullable State>();
         loops.get(0).execute(() -> result.complete(quorum.state()));
         var state = result.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        return state == null ? -1 : state.leader();
+        return state == null ? MetadataLog.State.UNKNOWN : state;
     }
 
     /// The recent entries of its own Raft log, which differ with each log that it opens; empty without one.
