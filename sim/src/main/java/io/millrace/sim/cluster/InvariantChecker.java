@@ -109,6 +109,11 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
                 .allMatch(replicas -> replicas.canLoseDisk(node, latestImage, replacedDisks()));
     }
 
+    /// Whether every partition would keep a replica that can be elected if a disk of `node` failed.
+    boolean canFailDisk(int node) {
+        return partitions.values().stream().allMatch(replicas -> replicas.canFailDisk(node, latestImage));
+    }
+
     /// The partitions for [UncleanElections], by topic name and index.
     List<TopicPartitionRef> partitionsForUncleanElection() {
         return partitions.entrySet().stream()

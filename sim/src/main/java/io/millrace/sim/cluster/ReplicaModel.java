@@ -38,6 +38,10 @@ final class ReplicaModel {
     private int repairCount;
     private boolean hasMovedAway;
     private int committedBatches;
+
+    /// The base offset of the last batch that any replica had committed when this one was last seen open.
+    private long lastCommittedWhenOpen = -1;
+
     private boolean wasLeader;
     private long highWatermark;
     private long durableEnd;
@@ -107,6 +111,8 @@ final class ReplicaModel {
     /// Checks the current state of the replica.
     void onIteration(Partition current) {
         if (current != partition) onLogOpened(current);
+        var lastCommitted = lineage.lastCommitted();
+        if (lastCommitted != null) lastCommittedWhenOpen = lastCommitted.baseOffset();
         // after a restart, a node may not know how much of its log is durable
         durableEnd = Math.max(current.durableEnd(), Math.min(durableEnd, current.logEndOffset()));
         long previous = highWatermark;
@@ -204,8 +210,11 @@ final class ReplicaModel {
         long durable = durableEnd;
         // the process may have died during a truncation, and others may have committed the truncated records since
         if (partition != null && process != host.process()) durable = Math.min(durable, partition.logEndOffset());
+        // the same if the disk of a follower has failed: the next start completes a truncation that was begun
+        boolean mayHaveTruncated = !wasLeader && repairCount < host.repairCount();
         for (int i = batches.size() - 1; i >= 0; i--) {
             var batch = batches.get(i);
+            if (mayHaveTruncated && batch.batchId().baseOffset() > lastCommittedWhenOpen) continue;
             if (batch.endOffset() <= durable && lineage.isCommitted(batch.batchId())) return batch.endOffset();
         }
         return 0;

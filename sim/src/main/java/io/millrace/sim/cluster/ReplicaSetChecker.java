@@ -155,6 +155,16 @@ final class ReplicaSetChecker {
                                 && replica.durableEnd() >= committedEnd);
     }
 
+    /// Whether a failed disk of `node` would leave a replica that can be elected. A replica in the page cache
+    /// counts as lost then, unless it is the last one; the controller may not know that the others are lost.
+    boolean canFailDisk(int node, ClusterImage image) {
+        var state = state(image);
+        return !isInPageCache
+                || state == null
+                || !state.replicas().contains(node)
+                || replicas.values().stream().noneMatch(replica -> isElectable(replica, state) && replica.isDiskLost());
+    }
+
     /// Whether the partition needs one of the [UncleanElections].
     boolean needsUncleanElection(ClusterImage image) {
         var state = state(image);

@@ -68,7 +68,7 @@ final class SecondDiskFaults {
         var node = nodes.get(random.nextInt(nodes.size()));
         var host = node.host();
         if (random.nextBoolean()) {
-            host.failSecondDisk();
+            if (invariantChecker.canFailDisk(node.id())) host.failSecondDisk();
             schedule(1 + random.nextInt(MAX_REPAIR_MS), () -> repair(host));
         } else if (!simulation.hasReliableDisks() && invariantChecker.canLoseDisk(node.id())) {
             // records that are on one disk only may be lost with it

@@ -164,7 +164,7 @@ public final class GroupChecker {
     /// @param epoch    the generation or member epoch in the request
     boolean mustRefuse(SimGroupMember member, int partition, String memberId, int epoch) {
         if (hasSharedGeneration()) return epoch < lastEpoch;
-        if (epoch == member.epoch && memberId.equals(member.memberId)) return false;
+        if (member.mayBeCurrent(memberId, epoch, partition)) return false;
         var owner = owners.get(partition);
         return owner != null && !owner.member.equals(member) && !isTimedOut(owner.confirmedNs, member.nowNs());
     }

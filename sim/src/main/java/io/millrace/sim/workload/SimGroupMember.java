@@ -1,6 +1,7 @@
 package io.millrace.sim.workload;
 
 import io.millrace.checker.Event;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,11 @@ abstract class SimGroupMember {
     /// The generation or member epoch.
     int epoch = -1;
 
+    /// The id and epoch that the member had at its last crash, and the partitions that it was reading then.
+    private record Crash(String memberId, int epoch, Set<Integer> partitions) {}
+
+    private Crash lastCrash = new Crash("", -1, Set.of());
+
     /// @param name the member's name in messages
     SimGroupMember(
             SimKafkaClient client, TopicHistory history, GroupChecker group, @Nullable String instanceId, String name) {
@@ -61,11 +67,22 @@ abstract class SimGroupMember {
     /// Stops without a request to the coordinator, like a crashed consumer, and cancels everything it still had
     /// to send.
     void crash() {
+        lastCrash = new Crash(memberId, epoch, Set.copyOf(readers.keySet()));
         readers.values().forEach(GroupPartitionReader::stop);
         readers.clear();
         revokeAll();
         coordinator.cancelPending();
         memberId = "";
+    }
+
+    /// Whether the coordinator may take this id and epoch for the current ones, although another member owns the
+    /// partition. It does not know of a crash, and a member that has revoked the partition stays in its epoch if it
+    /// has to revoke more.
+    boolean mayBeCurrent(String id, int memberEpoch, int partition) {
+        if (id.equals(memberId) && memberEpoch == epoch) return true;
+        return id.equals(lastCrash.memberId())
+                && memberEpoch == lastCrash.epoch()
+                && !lastCrash.partitions().contains(partition);
     }
 
     /// Stops reading all partitions, and ignores pending responses.

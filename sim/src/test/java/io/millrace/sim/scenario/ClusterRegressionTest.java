@@ -22,4 +22,24 @@ class ClusterRegressionTest {
     void aNewPartitionOnALostDiskRecoversByAnUncleanElection() {
         assertDoesNotThrow(() -> Scenario.GROWTH.run(10_000_630, null));
     }
+
+    @Test
+    void aControllerThatIsStillStartingIsNotRemoved() {
+        assertDoesNotThrow(() -> Scenario.REMOVALS.run(10_001_137, null));
+    }
+
+    @Test
+    void aTruncationOnAFailedDiskIsCompletedAtTheNextStart() {
+        assertDoesNotThrow(() -> Scenario.DISKS.run(10_001_250, null));
+    }
+
+    @Test
+    void aDiskDoesNotFailWhileTheOnlyOtherCompleteReplicaIsLost() {
+        assertDoesNotThrow(() -> Scenario.DISKS.run(10_001_280, null));
+    }
+
+    @Test
+    void aLateCommitOfACrashedMemberMayHaveItsCurrentEpoch() {
+        assertDoesNotThrow(() -> Scenario.GROWTH.run(10_001_538, null));
+    }
 }
