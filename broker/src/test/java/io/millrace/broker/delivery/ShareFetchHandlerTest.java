@@ -311,6 +311,24 @@ class ShareFetchHandlerTest {
         assertEquals(List.of("0: 1-1 x1"), new ShareMember(fixture, requests, "b", 0).fetch(0));
     }
 
+    /// A node that was paused may read a connection that the member has given up after its new one.
+    @Test
+    void aLateFetchOfAnAbandonedConnectionOnlyDelaysTheMember() {
+        a.fetch(0);
+        var abandoned = new ShareMember(fixture, requests, "a", 0);
+        abandoned.fetch(0);
+        fixture.advanceTime(500);
+        append(1);
+        var superseded = a.send(a.request());
+        fixture.advanceTime(500);
+        for (var topic : superseded.value().responses())
+            for (var partition : topic.partitions()) assertEquals(Errors.NONE.code(), partition.errorCode());
+        assertEquals(List.of(), acquired(superseded));
+
+        abandoned.disconnect();
+        assertEquals(List.of("0: 0-0 x1"), a.fetch());
+    }
+
     @Test
     void aMemberThatEndsItsSessionReleasesItsRecords() {
         append(2);
