@@ -210,8 +210,8 @@ final class ReplicaModel {
         long durable = durableEnd;
         // the process may have died during a truncation, and others may have committed the truncated records since
         if (partition != null && process != host.process()) durable = Math.min(durable, partition.logEndOffset());
-        // the same if the disk of a follower has failed: the next start completes a truncation that was begun
-        boolean mayHaveTruncated = !wasLeader && repairCount < host.repairCount();
+        // others may also commit them during a truncation; after a disk failure, the next start completes it
+        boolean mayHaveTruncated = !wasLeader && (process == host.process() || repairCount < host.repairCount());
         for (int i = batches.size() - 1; i >= 0; i--) {
             var batch = batches.get(i);
             if (mayHaveTruncated && batch.batchId().baseOffset() > lastCommittedWhenOpen) continue;

@@ -107,7 +107,7 @@ final class ConsumeWorkload implements Workload {
         }
 
         private void addEvents(FetchedRecords fetched) {
-            boolean mustAddWatermark = fetched.highWatermark() >= 0 && !isFinalRead;
+            boolean mustAddWatermark = fetched.highWatermark() >= 0 && !isFinalRead && !cursor.isLeaderInDoubt();
             if (mustAddWatermark)
                 history.addEvent(
                         historyClient, new Event.Watermark(fetched.requestNs(), partition, fetched.highWatermark()));

@@ -5,7 +5,9 @@ import io.millrace.model.Promise;
 import io.millrace.sim.InvariantViolation;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -64,6 +66,8 @@ final class PartitionCursor {
     private final int partition;
     private final boolean sendsEpoch;
     private String rack;
+    private final Map<Integer, InetSocketAddress> leadersByEpoch = new HashMap<>();
+    private boolean isLeaderInDoubt;
     private long nextOffset;
 
     /// The leader epoch of the record before `nextOffset`; -1 when it was not read.
@@ -93,6 +97,12 @@ final class PartitionCursor {
         return this;
     }
 
+    /// Whether the last poll went to a second leader of the same epoch. Without a quorum, a follower serves readers
+    /// in place of its leader; when the quorum is back it reports its own, older high watermark.
+    boolean isLeaderInDoubt() {
+        return isLeaderInDoubt;
+    }
+
     /// The offset to fetch next.
     long nextOffset() {
         return nextOffset;
@@ -113,6 +123,7 @@ final class PartitionCursor {
         var leader = topic.leaderAddress(partition);
         if (leader == null) return Promise.completed(onNoResult());
         int epoch = topic.leaderEpoch(partition);
+        isLeaderInDoubt = !leadersByEpoch.computeIfAbsent(epoch, _ -> leader).equals(leader);
         if (!sendsEpoch || lastRecordEpoch < 0 || epoch == confirmedEpoch) return read(leader, sendsEpoch ? epoch : -1);
         // ignore metadata from a node that does not know the latest leader yet
         if (epoch < lastRecordEpoch) return Promise.completed(onNoResult());

@@ -42,4 +42,19 @@ class ClusterRegressionTest {
     void aLateCommitOfACrashedMemberMayHaveItsCurrentEpoch() {
         assertDoesNotThrow(() -> Scenario.GROWTH.run(10_001_538, null));
     }
+
+    @Test
+    void theNextLeaderMayCommitWhatAFollowerIsTruncating() {
+        assertDoesNotThrow(() -> Scenario.SHARES.run(10_001_703, null));
+    }
+
+    @Test
+    void aFollowerThatHasServedWithoutAQuorumReportsItsOwnHighWatermark() {
+        assertDoesNotThrow(() -> Scenario.SHARES.run(10_001_921, null));
+    }
+
+    @Test
+    void aLateShareFetchOfAnAbandonedConnectionDoesNotFailTheMember() {
+        assertDoesNotThrow(() -> Scenario.SHARES.run(10_001_938, null));
+    }
 }
