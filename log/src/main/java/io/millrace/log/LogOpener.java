@@ -196,8 +196,12 @@ final class LogOpener {
 
     /// Makes sure that a log which begins anew gets nothing of an earlier one of the same partition.
     private void discardEarlierLog(LogRequest request) throws IOException {
-        // the checkpoints of a lost log say which of its records were acknowledged
-        if (request.earlier() == EarlierRecords.EXPECTED) return;
+        if (request.earlier() == EarlierRecords.EXPECTED) {
+            // The checkpoints of a lost log say which of its records were acknowledged, so they stay. But a full
+            // disk may have kept those of a deleted topic of the same name in the files.
+            logDir.checkpoints().writeIfInFiles(List.of(request.name()));
+            return;
+        }
         var partition = new WalPartition(request.topicId(), request.name());
         logDir.checkpoints().removeAndWrite(List.of(partition.name()));
         groupCommit.completeEarlierDeletion(partition);

@@ -140,6 +140,11 @@ public final class OffsetCheckpoints {
     /// same name has no old offsets, not even after a crash.
     public void removeAndWrite(Collection<PartitionName> names) throws IOException {
         names.forEach(this::remove);
+        writeIfInFiles(names);
+    }
+
+    /// Writes the checkpoints if the files may have offsets of these partitions, such as removed ones.
+    public void writeIfInFiles(Collection<PartitionName> names) throws IOException {
         boolean isWritten;
         synchronized (this) {
             isWritten = names.stream().anyMatch(this::mayBeInFiles);

@@ -57,4 +57,9 @@ class ClusterRegressionTest {
     void aLateShareFetchOfAnAbandonedConnectionDoesNotFailTheMember() {
         assertDoesNotThrow(() -> Scenario.SHARES.run(10_001_938, null));
     }
+
+    @Test
+    void aTopicThatIsCreatedAgainOnAFullDiskHasNoOldDurableOffset() {
+        assertDoesNotThrow(() -> Scenario.DISKS.run(10_002_232, null));
+    }
 }
