@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Selects the voters of the metadata quorum: as many as [VoterCount] says, except for the moment in which a
 /// single voter hands over to another node.
@@ -33,18 +34,14 @@ public final class VoterSelection {
                 .filter(node -> isCandidate(image, node.id()))
                 .count());
         var voters = new ArrayList<>(List.of(leader));
-        current.stream()
-                .distinct()
-                .filter(id -> id != leader && isCandidate(image, id))
-                .flatMap(id -> image.node(id).stream())
-                .sorted(Comparator.comparing(Node::isFenced).thenComparingInt(Node::id))
-                .forEach(node -> voters.add(node.id()));
+        voters.addAll(unfencedFirst(image, current, id -> id != leader && isCandidate(image, id)));
         var candidate = nextCandidate(image, voters);
         while (voters.size() < targetCount && candidate.isPresent()) {
             voters.add(candidate.get().id());
             candidate = nextCandidate(image, voters);
         }
-        if (voters.size() < MIN_REDUNDANT_VOTERS) voters.addAll(emptiedVoters(image, current));
+        if (voters.size() < MIN_REDUNDANT_VOTERS)
+            voters.addAll(unfencedFirst(image, current, id -> !isCandidate(image, id)));
         int count = Math.min(targetCount, voters.size());
         return voters.stream()
                 .limit(count % 2 == 0 ? count - 1 : count)
@@ -52,11 +49,11 @@ public final class VoterSelection {
                 .toList();
     }
 
-    /// Those that are up come first.
-    private static List<Integer> emptiedVoters(ClusterImage image, List<Integer> current) {
-        return current.stream()
+    /// The registered voters that match `filter`, the fenced ones last.
+    private static List<Integer> unfencedFirst(ClusterImage image, List<Integer> voters, Predicate<Integer> filter) {
+        return voters.stream()
                 .distinct()
-                .filter(id -> !isCandidate(image, id))
+                .filter(filter)
                 .flatMap(id -> image.node(id).stream())
                 .sorted(Comparator.comparing(Node::isFenced).thenComparingInt(Node::id))
                 .map(Node::id)
