@@ -105,8 +105,9 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
     boolean canLoseDisk(int node) {
         // a replica on a failed disk is removed from the ISR as if it were lost, if others have its records
         if (nodes.stream().anyMatch(ClusterNode::hasFailedSecondDisk)) return false;
+        var replacedDisks = replacedDisks();
         return partitions.values().stream()
-                .allMatch(replicas -> replicas.canLoseDisk(node, latestImage, replacedDisks()));
+                .allMatch(replicas -> replicas.canLoseDisk(node, latestImage, replacedDisks));
     }
 
     /// Whether every partition would keep a replica that can be elected if a disk of `node` failed.
