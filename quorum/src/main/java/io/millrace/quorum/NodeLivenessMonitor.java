@@ -146,8 +146,8 @@ final class NodeLivenessMonitor {
         }
     }
 
-    /// Refuses the removal of a node that seems to have stopped, but keeps the quorum alive: a node is also fenced
-    /// while it starts or stops. Its process would end, and the voters could never be changed again.
+    /// Refuses to remove an inactive voter that the quorum needs for its majority. A node is also fenced while it
+    /// starts or stops, and votes then. The removal would end its process, and the quorum would be lost.
     Optional<ControllerResponse> findRefusal(ControllerCommand command) {
         if (!(command instanceof UnregisterNode(int id))) return Optional.empty();
         boolean isInactive =

@@ -83,8 +83,8 @@ final class NodeRemove extends AdminCommand {
         return FewerCopies.afterRemoval(id, nodes, TopicQueries.describeAll(admin));
     }
 
-    /// What the user can do about the obstacles of `plan`, besides adding a node. Those of a stopped node say it
-    /// themselves.
+    /// What the user can do about the obstacles of `plan`, besides adding a node. Empty for a stopped node:
+    /// its obstacles include the remedy.
     private Optional<String> alternative(BalancePlan plan, Admin admin, List<RegisteredNode> nodes) throws Exception {
         var stopped = nodes.stream()
                 .filter(node -> node.state() == State.FENCED)

@@ -21,7 +21,7 @@ final class NodeUnregistration {
 
     private static final long RETRY_INTERVAL_NS = Duration.ofSeconds(1).toNanos();
 
-    /// A handover usually needs fewer attempts. After this one, the user is told what the command waits for.
+    /// After this many failed attempts, the reason is printed. A change of the voters usually needs fewer.
     private static final int REPORTED_ATTEMPT = 4;
 
     private NodeUnregistration() {}
