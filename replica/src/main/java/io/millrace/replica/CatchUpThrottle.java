@@ -12,7 +12,8 @@ import java.util.List;
 /// reassignment adds. All shards of the node share it.
 ///
 /// Kafka's tools set a rate for the leader and one for the follower, and name the replicas that each applies to.
-/// The lower one counts. Replicas that they do not name share `replica.catchup.bytes.per.second`.
+/// The lower one counts, for all bytes. Replicas that they do not name share `replica.catchup.bytes.per.second`, which
+/// limits only the [FetchedBacklog].
 final class CatchUpThrottle {
 
     private final ByteRateLimiter byDefault = new ByteRateLimiter();
@@ -20,11 +21,14 @@ final class CatchUpThrottle {
 
     /// Counts bytes that were fetched, and returns how long to wait before the next fetch.
     ///
+    /// @param bytes  the size of the follower's last fetch; 0 to ask again
     /// @param server the effective settings of this node
     long delayNs(FollowerState follower, int bytes, long nowNs, ClusterImage image, ConfigValues server) {
         long requested = requestedRate(follower, image, server);
         if (requested != Long.MAX_VALUE) return byRequest.delayNs(nowNs, bytes, Math.max(1, requested));
-        return byDefault.delayNs(nowNs, bytes, server.get(ServerSettings.CATCH_UP_RATE));
+        if (follower.lastBacklogBytes() == 0) return 0;
+        int backlogBytes = Math.min(bytes, follower.lastBacklogBytes());
+        return byDefault.delayNs(nowNs, backlogBytes, server.get(ServerSettings.CATCH_UP_RATE));
     }
 
     /// In bytes per second; `Long.MAX_VALUE` if no limit was requested for this replica.

@@ -53,6 +53,7 @@ final class FollowerState {
     private final Partition partition;
     private final Log log;
     private final PartitionLeadership leadership;
+    private final FetchedBacklog backlog = new FetchedBacklog();
     private int failures;
 
     /// Whether the leader has confirmed in this epoch that both logs match; see the second invariant.
@@ -147,8 +148,13 @@ final class FollowerState {
         boolean needsSpace = fetched.records().hasRemaining() || !isInSync();
         if (needsSpace && !partition.takesRecords()) return new Action.Backoff(log.refusalReason());
         failures = 0;
+        long previousEnd = log.endOffset();
         var failure = append(fetched.records());
         if (failure != null) return failure;
+        backlog.onFetched(
+                leaderHighWatermark,
+                log.endOffset() - previousEnd,
+                fetched.records().remaining());
         boolean hasMore =
                 log.endOffset() < leaderHighWatermark || fetched.records().remaining() >= maxBytes;
         return new Action.Continue(hasMore);
@@ -288,7 +294,13 @@ final class FollowerState {
     ///
     /// @return how many failed in a row before it
     int countFailure() {
+        backlog.reset();
         return failures++;
+    }
+
+    /// See [FetchedBacklog#lastBytes].
+    int lastBacklogBytes() {
+        return backlog.lastBytes();
     }
 
     /// The partition is fetched over another connection now, or the connection was lost. So the durable offset is

@@ -18,8 +18,8 @@
 /// - The partitions of one event loop: [Shard], [Shards], [LocalPartitions], [PartitionSlot],
 ///   [PartitionLifecycle], [ShardContext], [ShardReplication], [MovedReplicas], [DirectoryMoves]
 /// - Leading: [ReplicaRole], [PartitionLeadership], [LeaderState], [ReplicaProgress], [IsrUpdater]
-/// - Following: [FollowerState], [ReplicaFetchers], [ReplicaFetcher], [CatchUpThrottle], [CorruptReplicas],
-///   [UnopenedReplicas]
+/// - Following: [FollowerState], [ReplicaFetchers], [ReplicaFetcher], [CatchUpThrottle], [FetchedBacklog],
+///   [CorruptReplicas], [UnopenedReplicas]
 /// - Committed records, and waiting requests: [CommitProgress], [HighWatermark], [OffsetWaiters], [FetchWaiters],
 ///   [RecordDeletions], [ConsumedRecords]
 /// - Background work: [CompactionScheduler], [ScrubScheduler]

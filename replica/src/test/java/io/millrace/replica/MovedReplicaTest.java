@@ -131,6 +131,18 @@ class MovedReplicaTest extends ReplicationTest {
         assertThrottledFor(seconds(20));
     }
 
+    /// Otherwise the replica would never catch up.
+    @Test
+    void theDefaultRateDoesNotLimitWhatABusyLeaderGetsMeanwhile() {
+        fixture.setServerValue("replica.catchup.bytes.per.second", "20");
+        assertThrottledFor(seconds(20));
+        var next = fixture.batch();
+        next.putLong(0, 3).putInt(12, 1); // base offset and leader epoch
+        peers.respondToFetch(new FetchedPartition(ORDERS, Errors.NONE, 200, 0, -1, -1, next));
+        fixture.runUntilIdle();
+        assertEquals(6, peers.fetchPositions.getFirst().offset());
+    }
+
     /// The milliseconds that one batch takes at this rate.
     private long seconds(long bytesPerSecond) {
         return fixture.batch().remaining() * 1000L / bytesPerSecond;
