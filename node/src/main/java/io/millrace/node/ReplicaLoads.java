@@ -78,7 +78,7 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
             if (periodNs >= MIN_PERIOD_NS) updateRates(periodNs);
             var loads = new HashMap<PartitionId, PartitionLoad>();
             for (var partition : shard.partitions()) {
-                var led = partition.isLeader() ? traffic.getOrDefault(partition.id(), Traffic.NONE) : Traffic.NONE;
+                var led = traffic.getOrDefault(partition.id(), Traffic.NONE);
                 loads.put(
                         partition.id(),
                         new PartitionLoad(partition.metrics().sizeBytes(), led, !partition.takesRecords()));
@@ -90,10 +90,14 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
             var newTotals = new HashMap<PartitionId, Totals>();
             var newTraffic = new HashMap<PartitionId, Traffic>();
             for (var partition : shard.partitions()) {
-                var now = new Totals(
-                        partition.metrics().trafficBytes(), partition.metrics().requests());
-                newTotals.put(partition.id(), now);
-                newTraffic.put(partition.id(), now.since(totals.getOrDefault(partition.id(), Totals.ZERO), periodNs));
+                var id = partition.id();
+                var metrics = partition.metrics();
+                var before = totals.getOrDefault(id, Totals.ZERO);
+                var now = new Totals(metrics.trafficBytes(), metrics.requests(), partition.isLeader());
+                newTotals.put(id, now);
+                if (now.isLeader()) newTraffic.put(id, now.since(before, periodNs));
+                // until the next leader has measured a whole period
+                else if (before.isLeader()) newTraffic.put(id, traffic.getOrDefault(id, Traffic.NONE));
             }
             measuredNs += periodNs;
             totals = newTotals;
@@ -102,9 +106,9 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
     }
 
     /// The counters of a partition at one time.
-    private record Totals(long bytes, long requests) {
+    private record Totals(long bytes, long requests, boolean isLeader) {
 
-        static final Totals ZERO = new Totals(0, 0);
+        static final Totals ZERO = new Totals(0, 0, false);
 
         Traffic since(Totals before, long periodNs) {
             return new Traffic(rate(before.bytes, bytes, periodNs), rate(before.requests, requests, periodNs));

@@ -17,10 +17,9 @@ final class EvenLeaders implements BalanceRule {
     private static final long MIB = 1L << 20;
 
     private static final int TOLERATED_LEADERS = 2;
-    private static final double TOLERATED_SHARE_OF_LEADERS = 0.1;
     private static final long TOLERATED_BYTES_PER_SECOND = MIB;
     private static final long TOLERATED_REQUESTS_PER_SECOND = 1_000;
-    private static final double TOLERATED_SHARE_OF_TRAFFIC = 0.2;
+    private static final double TOLERATED_SHARE = 0.1;
 
     /// Smaller improvements are rounding errors.
     private static final double MIN_IMPROVEMENT = 1e-9;
@@ -36,13 +35,9 @@ final class EvenLeaders implements BalanceRule {
         var nodes = cluster.availableNodes();
         this.leaders = leaders(nodes);
         this.requests = new Quantity(
-                nodes,
-                PlannedNode::ledRequestsPerSecond,
-                _ -> 1,
-                TOLERATED_REQUESTS_PER_SECOND,
-                TOLERATED_SHARE_OF_TRAFFIC);
+                nodes, PlannedNode::ledRequestsPerSecond, _ -> 1, TOLERATED_REQUESTS_PER_SECOND, TOLERATED_SHARE);
         this.bytes = new Quantity(
-                nodes, PlannedNode::ledBytesPerSecond, _ -> 1, TOLERATED_BYTES_PER_SECOND, TOLERATED_SHARE_OF_TRAFFIC);
+                nodes, PlannedNode::ledBytesPerSecond, _ -> 1, TOLERATED_BYTES_PER_SECOND, TOLERATED_SHARE);
         this.movable = cluster.partitions().stream()
                 .filter(partition ->
                         partition.canBeBalanced() && partition.replicas().size() > 1)
@@ -51,7 +46,7 @@ final class EvenLeaders implements BalanceRule {
 
     /// How many partitions each node leads.
     static Quantity leaders(List<PlannedNode> nodes) {
-        return new Quantity(nodes, PlannedNode::leaders, _ -> 1, TOLERATED_LEADERS, TOLERATED_SHARE_OF_LEADERS);
+        return new Quantity(nodes, PlannedNode::leaders, _ -> 1, TOLERATED_LEADERS, TOLERATED_SHARE);
     }
 
     @Override

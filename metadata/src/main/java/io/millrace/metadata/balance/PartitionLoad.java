@@ -3,7 +3,7 @@ package io.millrace.metadata.balance;
 /// What one replica of a partition costs its node.
 ///
 /// @param sizeBytes  the size of the log on disk
-/// @param traffic    none for a follower
+/// @param traffic    none for a follower, unless it was the leader a moment ago
 /// @param isDiskFull whether the disk that the replica is on takes no more records
 public record PartitionLoad(long sizeBytes, Traffic traffic, boolean isDiskFull) {
 

@@ -67,14 +67,18 @@ final class PlannedCluster {
         }
     }
 
-    /// As the leader reports it, else the largest that any replica reports.
+    /// The size as the leader reports it, else the largest. The highest traffic that any replica reports: a new
+    /// leader has measured only a part of it.
     private PartitionLoad loadOf(PartitionId id, PartitionState state) {
+        long largestBytes = 0;
+        var traffic = Traffic.NONE;
+        for (int node : state.replicas()) {
+            var load = input.load(node).partitions().getOrDefault(id, PartitionLoad.NONE);
+            largestBytes = Math.max(largestBytes, load.sizeBytes());
+            traffic = traffic.max(load.traffic());
+        }
         var atLeader = input.load(state.leader()).partitions().get(id);
-        if (atLeader != null) return atLeader;
-        return state.replicas().stream()
-                .map(node -> input.load(node).partitions().getOrDefault(id, PartitionLoad.NONE))
-                .max(Comparator.comparingLong(PartitionLoad::sizeBytes))
-                .orElse(PartitionLoad.NONE);
+        return new PartitionLoad(atLeader == null ? largestBytes : atLeader.sizeBytes(), traffic, false);
     }
 
     private long storedBytes(PartitionId partition, int node) {

@@ -12,6 +12,11 @@ public record Traffic(long bytesPerSecond, long requestsPerSecond) {
         return new Traffic(bytesPerSecond + other.bytesPerSecond, requestsPerSecond + other.requestsPerSecond);
     }
 
+    Traffic max(Traffic other) {
+        return new Traffic(
+                Math.max(bytesPerSecond, other.bytesPerSecond), Math.max(requestsPerSecond, other.requestsPerSecond));
+    }
+
     Traffic minus(Traffic other) {
         return new Traffic(bytesPerSecond - other.bytesPerSecond, requestsPerSecond - other.requestsPerSecond);
     }

@@ -255,6 +255,31 @@ final class BalancePlannerTest {
         assertEquals(List.of(), layout.plan(1));
     }
 
+    /// Each node leads 20 partitions.
+    private static TestLayout withTraffic(long firstMibPerPartition, long secondMibPerPartition) {
+        var layout = TestLayout.withNodes(1, 2);
+        for (int i = 0; i < 20; i++) {
+            layout.addTopic("first-" + i, List.of(1, 2));
+            layout.setLoad("first-" + i, 0, 0, firstMibPerPartition << 20);
+            layout.addTopic("second-" + i, List.of(2, 1));
+            layout.setLoad("second-" + i, 0, 0, secondMibPerPartition << 20);
+        }
+        return layout;
+    }
+
+    @Test
+    void trafficMayDifferFromTheAverageByTenPercent() {
+        assertEquals(List.of(), withTraffic(109, 91).plan(1));
+        assertEquals(1, withTraffic(112, 88).plan(1).size());
+    }
+
+    @Test
+    void aNewLeaderGetsNoMorePartitionsBeforeItHasMeasuredItsTraffic() {
+        var layout = withTraffic(100, 100);
+        layout.reportNoTraffic(2);
+        assertEquals(List.of(), layout.plan(1));
+    }
+
     @Test
     void smallRequestsAreSpreadOverTheLeaders() {
         var layout = TestLayout.withNodes(1, 2);

@@ -28,6 +28,7 @@ final class TestLayout {
     private static final long DISK_BYTES = 1L << 40;
 
     private final Map<PartitionId, PartitionLoad> loads = new HashMap<>();
+    private final Set<Integer> nodesWithoutTraffic = new HashSet<>();
     private final Map<Integer, Long> diskBytes = new HashMap<>();
     private final Set<Integer> lostNodes = new HashSet<>();
     private ClusterImage image = ClusterImage.EMPTY;
@@ -103,6 +104,11 @@ final class TestLayout {
         loads.put(new PartitionId(id(topic), partition), new PartitionLoad(sizeBytes, traffic, false));
     }
 
+    /// The node has only just begun to lead its partitions.
+    void reportNoTraffic(int node) {
+        nodesWithoutTraffic.add(node);
+    }
+
     /// The first `limit` moves of a new plan.
     List<Move> plan(int limit) {
         planner = new BalancePlanner(input());
@@ -137,6 +143,7 @@ final class TestLayout {
                     stored.put(id, loads.getOrDefault(id, PartitionLoad.NONE));
             }
         }
+        if (nodesWithoutTraffic.contains(node)) stored.replaceAll((_, load) -> new PartitionLoad(load.sizeBytes()));
         long used = stored.values().stream().mapToLong(PartitionLoad::sizeBytes).sum();
         long total = diskBytes.getOrDefault(node, DISK_BYTES);
         return new NodeLoad(total, Math.max(0, total - used), stored);
