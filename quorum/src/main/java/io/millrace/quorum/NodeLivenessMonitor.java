@@ -2,12 +2,10 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.controller.ClusterCommand.HashImage;
 import io.millrace.metadata.controller.ControllerCommand;
-import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.NodeCommand.ActivateNode;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
-import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
 import io.millrace.metadata.image.ClusterImage;
@@ -21,10 +19,8 @@ import io.millrace.quorum.QuorumMessages.HeartbeatResponse;
 import io.millrace.quorum.QuorumMessages.HeartbeatResult;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -146,17 +142,9 @@ final class NodeLivenessMonitor {
         }
     }
 
-    /// Refuses to remove an inactive voter that the quorum needs for its majority. A node is also fenced while it
-    /// starts or stops, and votes then. The removal would end its process, and the quorum would be lost.
-    Optional<ControllerResponse> findRefusal(ControllerCommand command) {
-        if (!(command instanceof UnregisterNode(int id))) return Optional.empty();
-        boolean isInactive =
-                metadataCache.newest().node(id).filter(node -> !node.isActive()).isPresent();
-        if (!isInactive || !voterReconfiguration.isNeededForMajority(id)) return Optional.empty();
-        return Optional.of(new Refused(
-                Errors.INVALID_REQUEST,
-                "Node %d is starting or stopping, and the metadata quorum has no majority without it; try again when it and the other voters are up."
-                        .formatted(id)));
+    /// See [VoterReconfiguration#isNeededForMajority].
+    boolean isNeededForMajority(int node) {
+        return voterReconfiguration.isNeededForMajority(node);
     }
 
     boolean mayRetireVoter(int node) {

@@ -3,6 +3,7 @@ package io.millrace.quorum;
 import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
@@ -279,12 +280,9 @@ public final class QuorumPeers {
         return response;
     }
 
-    /// Lets the controller of this node decide a command, unless the state of the voters forbids it.
+    /// Lets the controller of this node decide a command.
     void decide(ControllerCommand command, LocalController controller, Consumer<ControllerResponse> callback) {
-        complete(command)
-                .thenAccept(completed -> Optional.ofNullable(livenessMonitor)
-                        .flatMap(monitor -> monitor.findRefusal(completed))
-                        .ifPresentOrElse(callback, () -> controller.decide(completed, callback)));
+        complete(command).thenAccept(completed -> controller.decide(completed, callback));
     }
 
     /// Adds to a command for this controller what only the controller knows. Completes when it may be decided, see
@@ -294,8 +292,14 @@ public final class QuorumPeers {
         return switch (command) {
             case UpdateFeatures update -> Promise.completed(update.withMaxLevels(livenessMonitor.maxLevels()));
             case ElectLeaders election when elections != null -> elections.complete(election);
+            case UnregisterNode(int id, boolean _) ->
+                livenessMonitor.whenReplicasMayLeave(command).map(_ -> new UnregisterNode(id, isNeededForMajority(id)));
             default -> livenessMonitor.whenReplicasMayLeave(command);
         };
+    }
+
+    private boolean isNeededForMajority(int node) {
+        return livenessMonitor != null && livenessMonitor.isNeededForMajority(node);
     }
 
     /// A connection over which a node sent heartbeats has closed.

@@ -98,5 +98,13 @@ public sealed interface NodeCommand extends ControllerCommand {
 
     /// Permanently removes a fenced node from the cluster; other nodes get its replicas. Response:
     /// [ControllerResponse.Done].
-    record UnregisterNode(int id) implements NodeCommand {}
+    ///
+    /// @param isNeededForMajority whether the voters have no majority without it. Only the controller knows that,
+    ///                            and adds it
+    record UnregisterNode(int id, boolean isNeededForMajority) implements NodeCommand {
+
+        public UnregisterNode(int id) {
+            this(id, false);
+        }
+    }
 }

@@ -52,6 +52,11 @@ public final class NodeRemoval {
         int id = command.id();
         var node = image.node(id).orElse(null);
         if (node == null) return ControllerResult.responseOnly(NodeRules.notRegisteredError(id));
+        // a node is also fenced while it starts or stops, and votes then: the removal would end its process
+        if (!node.isActive() && command.isNeededForMajority())
+            return rejected(
+                    "Node %d is starting or stopping, and the metadata quorum has no majority without it; try again when it and the other voters are up."
+                            .formatted(id));
         if (!node.isFenced()) return removeRunning(image, id);
         var removal = new NodeRemoval(image, id);
         var needed = removal.findNeededPartition();

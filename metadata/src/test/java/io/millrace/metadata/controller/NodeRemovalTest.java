@@ -196,6 +196,14 @@ class NodeRemovalTest {
         assertTrue(cluster.image().node(1).isEmpty());
     }
 
+    @Test
+    void aFencedVoterStaysWhileTheOthersAreNoMajority() {
+        cluster.fence(1);
+        var refused = assertInstanceOf(Refused.class, cluster.execute(new UnregisterNode(1, true)));
+        assertTrue(refused.message().contains("no majority without it"), refused::toString);
+        assertEquals(new Done(), cluster.execute(new UnregisterNode(1, false)));
+    }
+
     /// Nothing could be decided without the only voter.
     @Test
     void aRunningNodeStaysWhileTheVotersAreUnknown() {
