@@ -42,6 +42,14 @@ groups:
           summary: "{{ $value }} partitions have replicas that are not in sync"
           action: "A node is down or too slow: check `millrace node list` and its disk. See docs/operating.md."
 
+      - alert: MillraceMissingReplicas
+        expr: max(millrace_partitions_missing_replicas{job="millrace"}) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} partitions have fewer replicas than their replication factor"
+          action: "`millrace cluster balance` shows whether copies are being made. If there are too few nodes, add one."
+
       - alert: MillraceQuorumIsFar
         expr: millrace_quorum_is_near{job="millrace"} == 0
         for: 30s

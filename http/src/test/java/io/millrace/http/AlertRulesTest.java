@@ -45,6 +45,7 @@ class AlertRulesTest {
             "millrace_log_scrub_oldest_seconds",
             "millrace_log_sync_seconds_bucket",
             "millrace_nodes_fenced",
+            "millrace_partitions_missing_replicas",
             "millrace_partitions_offline",
             "millrace_partitions_under_replicated",
             "millrace_quorum_is_near");

@@ -1,5 +1,7 @@
 package io.millrace.node;
 
+import io.millrace.broker.request.EffectiveConfig;
+import io.millrace.metadata.balance.ReplicationDefaults;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.metrics.Metrics;
@@ -7,16 +9,15 @@ import io.millrace.quorum.Quorum;
 import java.time.Duration;
 import java.util.function.Predicate;
 
-/// Metrics about the health of the cluster, exported by every node. Partition counts cover the partitions that a
-/// node leads, so that their sum over all nodes is the cluster's. Partitions without a leader are counted by every
-/// node.
+/// Metrics about the health of the cluster, exported by every node. Under-replicated partitions are counted by
+/// their leaders, so that the sum over all nodes is the cluster's. The other counts are the same on every node.
 final class ClusterMetrics {
 
     private static final Duration QUORUM_CONTACT_TIMEOUT = Duration.ofSeconds(5);
 
     private ClusterMetrics() {}
 
-    static void register(Quorum quorum, int nodeId, Metrics metrics) {
+    static void register(Quorum quorum, EffectiveConfig configs, int nodeId, Metrics metrics) {
         metrics.gauge(
                 "millrace_partitions_under_replicated",
                 "Partitions led by this node that have replicas out of sync; replicas that a reassignment adds do not count",
@@ -24,6 +25,10 @@ final class ClusterMetrics {
                         quorum.image(),
                         state -> state.leader() == nodeId
                                 && state.inSync().size() < state.original().size()));
+        metrics.gauge(
+                "millrace_partitions_missing_replicas",
+                "Partitions of the cluster that have fewer replicas than their replication factor",
+                () -> countMissingReplicas(quorum.image(), configs));
         metrics.gauge(
                 "millrace_partitions_reassigning",
                 "Partitions of the cluster that are moving to other nodes",
@@ -46,6 +51,10 @@ final class ClusterMetrics {
                 "millrace_metadata_index",
                 "Index of the last metadata log entry that this node has applied",
                 () -> quorum.image().index());
+    }
+
+    private static long countMissingReplicas(ClusterImage image, EffectiveConfig configs) {
+        return ReplicationDefaults.of(configs.serverValues(image)).countPartitionsMissingReplicas(image);
     }
 
     private static long count(ClusterImage image, Predicate<PartitionState> condition) {

@@ -154,10 +154,10 @@ final class NodeServer implements AutoCloseable {
         reportReturn(logDirectories, registration, config);
         LogDirUsage.warnOfMissingDisks(logDirectories, quorum.image());
         reportLoss(logDirectories, registration, config);
-        ClusterMetrics.register(quorum, config.nodeId(), metrics);
+        var configs = new EffectiveConfig(config.nodeId(), config.layers());
+        ClusterMetrics.register(quorum, configs, config.nodeId(), metrics);
         progress.startStage("listeners");
         var reader = new KafkaRecordReader(config.maxDecompressedBytes());
-        var configs = new EffectiveConfig(config.nodeId(), config.layers());
         var codecs = new BatchCodecs(
                 reader,
                 new KafkaBatchCompressor(reader),

@@ -29,10 +29,29 @@ public record ReplicationDefaults(int topics, int offsets, int transactions, int
     /// How many copies each partition of the topic should have in a cluster of `nodes` nodes: its own
     /// `replication.factor`, else the default, but at most one per node.
     int factorOf(ClusterImage image, Topic topic, int nodes) {
-        int own = ConfigValues.of(image.config(ConfigResource.topic(topic.name())))
-                .get(TopicSettings.REPLICATION_FACTOR);
+        int own = ownFactor(image, topic);
         int factor = own > 0 ? own : defaultFactor(topic.name());
         return Math.clamp(factor, 1, Math.max(1, nodes));
+    }
+
+    /// The number of partitions with fewer replicas than their replication factor. Replicas that a reassignment adds
+    /// do not count yet. Only a factor that was chosen for a topic may ask for more replicas than there are nodes.
+    public long countPartitionsMissingReplicas(ClusterImage image) {
+        long count = 0;
+        for (var topic : image.topics()) {
+            int factor = Math.max(
+                    ownFactor(image, topic),
+                    factorOf(image, topic, image.nodes().size()));
+            count += topic.partitions().stream()
+                    .filter(state -> state.original().size() < factor)
+                    .count();
+        }
+        return count;
+    }
+
+    /// Not positive if the topic has the default.
+    private static int ownFactor(ClusterImage image, Topic topic) {
+        return ConfigValues.of(image.config(ConfigResource.topic(topic.name()))).get(TopicSettings.REPLICATION_FACTOR);
     }
 
     private int defaultFactor(String topic) {
