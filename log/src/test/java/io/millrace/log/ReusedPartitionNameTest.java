@@ -66,6 +66,19 @@ class ReusedPartitionNameTest {
         assertEquals(0, endOfLaterTopic());
     }
 
+    /// The checkpoints could not be written while the disk was full.
+    @Test
+    void afterACrashOfTheLaterTopicThatFollowsADeletionOnAFullDisk() throws IOException {
+        fillEarlierTopic();
+        rig.disk.setCapacity(0);
+        rig.logDirectory().delete(LogFixture.TOPIC_ID, LogFixture.TOPIC, 0);
+        rig.disk.setCapacity(1 << 30);
+        assertEquals(0, endOfLaterTopic());
+        rig.kill();
+        rig.openLogDirectory();
+        assertEquals(0, endOfLaterTopic());
+    }
+
     /// A log fails while its last records are only in the write-ahead log. Then its replica moves away.
     private void deleteFailedLog(Runnable beforeDeletion) throws IOException {
         var failed = rig.open();
