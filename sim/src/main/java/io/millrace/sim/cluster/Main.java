@@ -36,7 +36,7 @@ public final class Main {
                          (reassignments), nodes join, and the cluster balances itself (growth), nodes are
                          cordoned, drained, replaced and removed (removals), disks of nodes fail and are
                          replaced (disks), clients also write delayed records (delays), or share groups process
-                         the records (shares). With --seeds, all runs each seed in every scenario.
+                         the records (shares). With --seeds also several, separated by commas, or all.
           --log LEVEL    Also print the nodes' own logs: error, warn, info, debug or trace.
 
         Exit codes: 0 no violations; 1 violations found; 2 invalid arguments.
@@ -64,7 +64,9 @@ public final class Main {
             if (flags.containsKey(SEED)) return runSeed(ClusterScenario.ofOption(scenario), number(flags, SEED, 0));
             var scenarios = scenario.equals(ALL_SCENARIOS)
                     ? List.of(ClusterScenario.values())
-                    : List.of(ClusterScenario.ofOption(scenario));
+                    : Arrays.stream(scenario.split(",", -1))
+                            .map(ClusterScenario::ofOption)
+                            .toList();
             long first = number(flags, FROM, 1);
             int jobs = (int) number(flags, JOBS, Runtime.getRuntime().availableProcessors());
             long count = number(flags, SEEDS, 0);

@@ -31,6 +31,9 @@ final class ReplicaSetChecker {
     private @Nullable HostProcess latestLeader;
     private long committedEnd;
 
+    /// Whether `min.insync.replicas` has ever been 1.
+    private boolean couldCommitOnOneReplica;
+
     /// The parameters after the first do not change during a run.
     ///
     /// @param isCompacted   whether the topic is compacted
@@ -62,6 +65,7 @@ final class ReplicaSetChecker {
         if (partition.isLeader()) checkLeader(process, partition.state().leaderEpoch(), replica);
         boolean hasNewCommits = partition.highWatermark() > committedEnd;
         int minInSync = replica.updateMinInSync(loopImage, partition);
+        couldCommitOnOneReplica |= minInSync == 1;
         if (hasNewCommits) {
             committedEnd = partition.highWatermark();
             checkDurableReplicas(minInSync);
@@ -171,7 +175,7 @@ final class ReplicaSetChecker {
         return state != null
                 && !state.hasLeader()
                 && state.eligibleLeaders().isEmpty()
-                && isInPageCache
+                && (isInPageCache || couldCommitOnOneReplica)
                 && committedEnd == 0
                 && state.replicas().size() > 1
                 && state.replicas().stream().anyMatch(lostBefore::contains);

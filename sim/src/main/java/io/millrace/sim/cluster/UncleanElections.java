@@ -9,8 +9,8 @@ import java.util.List;
 /// replica. No invariant is relaxed for this: the partition has no committed records.
 ///
 /// The [Nemesis] only destroys a disk if no partition depends on it. But until the node has registered again, the
-/// controller may place a new partition on it. If that partition is acknowledged from the page cache, one crash of
-/// its other replica is enough then.
+/// controller may place a new partition on it. If that partition is acknowledged from the page cache, or by a
+/// single replica, one crash of its other replica is enough then.
 final class UncleanElections {
 
     private UncleanElections() {}

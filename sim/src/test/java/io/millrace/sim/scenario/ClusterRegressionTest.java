@@ -59,6 +59,11 @@ class ClusterRegressionTest {
     }
 
     @Test
+    void aNewPartitionWhoseOnlyInSyncReplicaIsOnALostDiskGetsALeader() {
+        assertDoesNotThrow(() -> Scenario.GROWTH.run(10_002_067, null));
+    }
+
+    @Test
     void aTopicThatIsCreatedAgainOnAFullDiskHasNoOldDurableOffset() {
         assertDoesNotThrow(() -> Scenario.DISKS.run(10_002_232, null));
     }
