@@ -3,7 +3,6 @@ package io.millrace.node;
 import io.millrace.log.LogDirectories;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
-import io.millrace.metadata.balance.Traffic;
 import io.millrace.model.Clock;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
@@ -64,8 +63,7 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
         private final Shard shard;
         private final Clock clock;
         private long measuredNs;
-        private Map<PartitionId, Totals> totals = Map.of();
-        private Map<PartitionId, Traffic> traffic = Map.of();
+        private Map<PartitionId, LeaderTraffic> traffic = Map.of();
 
         ShardLoads(Shard shard, Clock clock) {
             this.shard = shard;
@@ -78,7 +76,7 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
             if (periodNs >= MIN_PERIOD_NS) updateRates(periodNs);
             var loads = new HashMap<PartitionId, PartitionLoad>();
             for (var partition : shard.partitions()) {
-                var led = traffic.getOrDefault(partition.id(), Traffic.NONE);
+                var led = trafficOf(partition.id()).averageOrNone();
                 loads.put(
                         partition.id(),
                         new PartitionLoad(partition.metrics().sizeBytes(), led, !partition.takesRecords()));
@@ -87,37 +85,18 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
         }
 
         private void updateRates(long periodNs) {
-            var newTotals = new HashMap<PartitionId, Totals>();
-            var newTraffic = new HashMap<PartitionId, Traffic>();
+            var updated = new HashMap<PartitionId, LeaderTraffic>();
             for (var partition : shard.partitions()) {
-                var id = partition.id();
                 var metrics = partition.metrics();
-                var before = totals.getOrDefault(id, Totals.ZERO);
-                var now = new Totals(metrics.trafficBytes(), metrics.requests(), partition.isLeader());
-                newTotals.put(id, now);
-                if (now.isLeader()) newTraffic.put(id, now.since(before, periodNs));
-                // until the next leader has measured a whole period
-                else if (before.isLeader()) newTraffic.put(id, traffic.getOrDefault(id, Traffic.NONE));
+                var now = new LeaderTraffic.Counters(metrics.trafficBytes(), metrics.requests(), partition.isLeader());
+                updated.put(partition.id(), trafficOf(partition.id()).after(now, periodNs));
             }
             measuredNs += periodNs;
-            totals = newTotals;
-            traffic = newTraffic;
-        }
-    }
-
-    /// The counters of a partition at one time.
-    private record Totals(long bytes, long requests, boolean isLeader) {
-
-        static final Totals ZERO = new Totals(0, 0, false);
-
-        Traffic since(Totals before, long periodNs) {
-            return new Traffic(rate(before.bytes, bytes, periodNs), rate(before.requests, requests, periodNs));
+            traffic = updated;
         }
 
-        /// A partition that was opened again counts from 0.
-        private static long rate(long before, long now, long periodNs) {
-            long count = now >= before ? now - before : now;
-            return (long) (count * 1e9 / periodNs);
+        private LeaderTraffic trafficOf(PartitionId partition) {
+            return traffic.getOrDefault(partition, LeaderTraffic.UNKNOWN);
         }
     }
 }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// to an end.
 final class EvenLeaders implements BalanceRule {
 
-    private static final long MIB = 1L << 20;
+    private static final long KIB = 1L << 10;
 
     private static final int TOLERATED_LEADERS = 2;
-    private static final long TOLERATED_BYTES_PER_SECOND = MIB;
+    private static final long TOLERATED_BYTES_PER_SECOND = 256 * KIB;
     private static final long TOLERATED_REQUESTS_PER_SECOND = 1_000;
     private static final double TOLERATED_SHARE = 0.1;
 
@@ -57,7 +57,7 @@ final class EvenLeaders implements BalanceRule {
         move = bytes.findMove(pair -> findMove(
                 pair,
                 pair.describe(
-                        "node %d serves %d MiB/s, node %d serves %d MiB/s", node -> node.ledBytesPerSecond() / MIB)));
+                        "node %d serves %d KiB/s, node %d serves %d KiB/s", node -> node.ledBytesPerSecond() / KIB)));
         if (move != null) return move;
         return requests.findMove(pair -> findMove(
                 pair,

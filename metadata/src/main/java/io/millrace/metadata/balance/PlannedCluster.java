@@ -68,7 +68,7 @@ final class PlannedCluster {
     }
 
     /// The size as the leader reports it, else the largest. The highest traffic that any replica reports: a new
-    /// leader has measured only a part of it.
+    /// leader has not measured it yet.
     private PartitionLoad loadOf(PartitionId id, PartitionState state) {
         long largestBytes = 0;
         var traffic = Traffic.NONE;

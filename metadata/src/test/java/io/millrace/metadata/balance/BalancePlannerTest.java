@@ -248,7 +248,7 @@ final class BalancePlannerTest {
         }
         var moves = layout.plan(1_000);
         assertEquals(
-                "node 1 serves 200 MiB/s, node 2 serves 0 MiB/s",
+                "node 1 serves 204800 KiB/s, node 2 serves 0 KiB/s",
                 moves.getFirst().explanation());
         assertEquals(0, moves.getFirst().copiedBytes());
         moves.forEach(layout::apply);
@@ -285,7 +285,7 @@ final class BalancePlannerTest {
         var layout = TestLayout.withNodes(1, 2);
         for (int i = 0; i < 8; i++) {
             layout.addTopic("topic-" + i, i % 2 == 0 ? List.of(1, 2) : List.of(2, 1));
-            layout.setLoad("topic-" + i, 0, 0, new Traffic(100_000, i % 2 == 0 ? 5_000 : 1));
+            layout.setLoad("topic-" + i, 0, 0, new Traffic(10_000, i % 2 == 0 ? 5_000 : 1));
         }
         var moves = layout.plan(1_000);
         assertEquals(
