@@ -104,18 +104,18 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
         boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * partitions.size());
         return new DelayedShareFetch(context, requests.deliveries(), session.group(), wanted, partitions)
                 .start(mayWait ? request.maxWaitMs() : 0)
-                .flatMap(outcomes -> delayUnknownTopics(context, request, outcomes));
+                .flatMap(outcomes -> delayLastingRefusals(context, request, outcomes));
     }
 
-    /// The client tries again at once, for as long as the topic is in its metadata. So the error comes as late as an
-    /// empty response.
-    private static Promise<List<Outcome>> delayUnknownTopics(
+    /// The client tries again at once: for as long as an unknown topic is in its metadata, or an abandoned connection
+    /// has a newer session. So the response comes as late as an empty one.
+    private static Promise<List<Outcome>> delayLastingRefusals(
             RequestContext context, ShareFetchRequestData request, List<Outcome> outcomes) {
-        boolean isUnknown = !outcomes.isEmpty()
+        boolean isLasting = !outcomes.isEmpty()
                 && outcomes.stream()
                         .allMatch(outcome -> outcome.result() instanceof AcquireResult.Refused(var code)
-                                && code == Errors.UNKNOWN_TOPIC_ID);
-        return isUnknown ? delay(context, request, outcomes) : Promise.completed(outcomes);
+                                && (code == Errors.UNKNOWN_TOPIC_ID || code == Errors.SHARE_SESSION_NOT_FOUND));
+        return isLasting ? delay(context, request, outcomes) : Promise.completed(outcomes);
     }
 
     /// Completes when an empty response would be sent.

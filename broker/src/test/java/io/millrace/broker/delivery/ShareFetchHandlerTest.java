@@ -320,6 +320,7 @@ class ShareFetchHandlerTest {
         fixture.advanceTime(500);
         append(1);
         var superseded = a.send(a.request());
+        assertFalse(superseded.isDone(), "the member would fetch in a busy loop");
         fixture.advanceTime(500);
         for (var topic : superseded.value().responses())
             for (var partition : topic.partitions()) assertEquals(Errors.NONE.code(), partition.errorCode());
