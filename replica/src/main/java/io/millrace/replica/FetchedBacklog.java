@@ -3,6 +3,7 @@ package io.millrace.replica;
 /// Computes how much of a follower's fetch has reduced its lag. The rest has only kept pace with the producers.
 ///
 /// If the rest were throttled too, a follower would never catch up with a leader that gets more than the limit.
+/// The leader reports offsets, not bytes: for each record that it gets, one fetched record of any size is exempt.
 final class FetchedBacklog {
 
     private static final long UNKNOWN = -1;

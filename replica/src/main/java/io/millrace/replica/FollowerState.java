@@ -303,8 +303,13 @@ final class FollowerState {
         return backlog.lastBytes();
     }
 
-    /// The partition is fetched over another connection now, or the connection was lost. So the durable offset is
-    /// reported again, but only after the leader's next response.
+    void onConnectionLost() {
+        backlog.reset();
+        resetReported();
+    }
+
+    /// The partition is fetched over a new connection. So the durable offset is reported again, but only after the
+    /// leader's next response.
     void resetReported() {
         isConfirmed = false;
         reportedEnd = -1;

@@ -183,7 +183,7 @@ final class ReplicaFetcher {
         forgottenPartitions.clear();
         for (var state : states.values()) {
             state.isInSession = false;
-            state.follower.resetReported();
+            state.follower.onConnectionLost();
             unsent.add(state);
         }
         isBackingOff = true;

@@ -136,11 +136,25 @@ class MovedReplicaTest extends ReplicationTest {
     void theDefaultRateDoesNotLimitWhatABusyLeaderGetsMeanwhile() {
         fixture.setServerValue("replica.catchup.bytes.per.second", "20");
         assertThrottledFor(seconds(20));
-        var next = fixture.batch();
-        next.putLong(0, 3).putInt(12, 1); // base offset and leader epoch
-        peers.respondToFetch(new FetchedPartition(ORDERS, Errors.NONE, 200, 0, -1, -1, next));
-        fixture.runUntilIdle();
+        fetchSecondBatchAfterMoreWrites();
         assertEquals(6, peers.fetchPositions.getFirst().offset());
+    }
+
+    @Test
+    void theDefaultRateLimitsWhatTheLeaderGetsWhileItCannotBeReached() {
+        fixture.setServerValue("replica.catchup.bytes.per.second", "20");
+        assertThrottledFor(seconds(20));
+        peers.loseConnection();
+        check();
+        fetchSecondBatchAfterMoreWrites();
+        assertEquals(List.of(), peers.fetchPositions);
+    }
+
+    private void fetchSecondBatchAfterMoreWrites() {
+        var batch = fixture.batch().putLong(0, 3).putInt(12, 1); // base offset and leader epoch
+        peers.fetchPositions = List.of();
+        peers.respondToFetch(new FetchedPartition(ORDERS, Errors.NONE, 200, 0, -1, -1, batch));
+        fixture.runUntilIdle();
     }
 
     /// The milliseconds that one batch takes at this rate.

@@ -292,7 +292,8 @@ public final class ServerSettings {
             .allow(v -> v >= 0, "0 (no limit), or 1 or more bytes")
             .doc("The maximum number of bytes per second that a node replicates for partitions where it is not in"
                     + " sync, so that catching up does not slow down other partitions. Reassigned partitions count"
-                    + " too. What producers write to these partitions meanwhile is replicated in addition.");
+                    + " too. As many records as producers write to these partitions meanwhile are replicated in"
+                    + " addition.");
 
     public static final ConfigKey<Long> FOLLOWER_THROTTLED_RATE = throttledRate(
             "follower.replication.throttled.rate",
