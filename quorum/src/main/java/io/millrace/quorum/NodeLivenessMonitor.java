@@ -8,6 +8,7 @@ import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
+import io.millrace.metadata.controller.VoterContacts;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
@@ -142,9 +143,8 @@ final class NodeLivenessMonitor {
         }
     }
 
-    /// See [VoterReconfiguration#isNeededForMajority].
-    boolean isNeededForMajority(int node) {
-        return voterReconfiguration.isNeededForMajority(node);
+    VoterContacts voterContacts() {
+        return voterReconfiguration.contacts();
     }
 
     boolean mayRetireVoter(int node) {

@@ -5,6 +5,7 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
+import io.millrace.metadata.controller.VoterContacts;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Node;
@@ -292,14 +293,14 @@ public final class QuorumPeers {
         return switch (command) {
             case UpdateFeatures update -> Promise.completed(update.withMaxLevels(livenessMonitor.maxLevels()));
             case ElectLeaders election when elections != null -> elections.complete(election);
-            case UnregisterNode(int id, boolean _) ->
-                livenessMonitor.whenReplicasMayLeave(command).map(_ -> new UnregisterNode(id, isNeededForMajority(id)));
+            case UnregisterNode(int id, var _) ->
+                livenessMonitor.whenReplicasMayLeave(command).map(_ -> new UnregisterNode(id, voterContacts()));
             default -> livenessMonitor.whenReplicasMayLeave(command);
         };
     }
 
-    private boolean isNeededForMajority(int node) {
-        return livenessMonitor != null && livenessMonitor.isNeededForMajority(node);
+    private VoterContacts voterContacts() {
+        return livenessMonitor == null ? VoterContacts.UNKNOWN : livenessMonitor.voterContacts();
     }
 
     /// A connection over which a node sent heartbeats has closed.

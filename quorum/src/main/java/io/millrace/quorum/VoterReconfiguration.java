@@ -1,6 +1,7 @@
 package io.millrace.quorum;
 
 import io.millrace.metadata.controller.ClusterCommand.SetVoters;
+import io.millrace.metadata.controller.VoterContacts;
 import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -79,15 +80,13 @@ final class VoterReconfiguration {
         return !isInProgress && current.contains(self) && !current.contains(node);
     }
 
-    /// Whether there would be no majority without `node`: now, or after the change in progress.
-    boolean isNeededForMajority(int node) {
-        if (pendingVoters.contains(node) && isHandingOver(pendingVoters)) return true;
+    VoterContacts contacts() {
         var state = log.state();
-        long othersInContact = state.voterStatuses().stream()
-                .filter(voter -> voter.node() != node && voter.contactAgeMs() < Quorum.SESSION_TIMEOUT.toMillis())
-                .count();
-        return state.voters().contains(node)
-                && othersInContact <= state.voters().size() / 2;
+        var inContact = state.voterStatuses().stream()
+                .filter(voter -> voter.contactAgeMs() < Quorum.SESSION_TIMEOUT.toMillis())
+                .map(voter -> voter.node())
+                .toList();
+        return new VoterContacts(state.voters(), inContact, pendingVoters);
     }
 
     /// Has the new voters open their Raft logs, and then changes the voters.

@@ -128,7 +128,7 @@ public final class ControllerCommandCodec {
                 out.uuid(incarnation);
                 yield isStopping ? 6 : 19;
             }
-            case UnregisterNode(int id, boolean _) -> {
+            case UnregisterNode(int id, var _) -> {
                 out.number(id);
                 yield 7;
             }

@@ -99,12 +99,11 @@ public sealed interface NodeCommand extends ControllerCommand {
     /// Permanently removes a fenced node from the cluster; other nodes get its replicas. Response:
     /// [ControllerResponse.Done].
     ///
-    /// @param isNeededForMajority whether the voters have no majority without it. Only the controller knows that,
-    ///                            and adds it
-    record UnregisterNode(int id, boolean isNeededForMajority) implements NodeCommand {
+    /// @param contacts only the controller knows them, and adds them
+    record UnregisterNode(int id, VoterContacts contacts) implements NodeCommand {
 
         public UnregisterNode(int id) {
-            this(id, false);
+            this(id, VoterContacts.UNKNOWN);
         }
     }
 }

@@ -53,7 +53,7 @@ public final class NodeRemoval {
         var node = image.node(id).orElse(null);
         if (node == null) return ControllerResult.responseOnly(NodeRules.notRegisteredError(id));
         // a node is also fenced while it starts or stops, and votes then: the removal would end its process
-        if (!node.isActive() && command.isNeededForMajority())
+        if (!node.isActive() && command.contacts().isNeededForMajority(id, image))
             return rejected(
                     "Node %d is starting or stopping, and the metadata quorum has no majority without it; try again when it and the other voters are up."
                             .formatted(id));

@@ -3,7 +3,7 @@
 /// [Controller] decides which metadata records follow from a [ControllerCommand], and the [ControllerResponse]. It
 /// dispatches to one class per topic:
 ///
-/// - Cluster and quorum: `ClusterRules`, [VoterSelection]
+/// - Cluster and quorum: `ClusterRules`, [VoterSelection], [VoterContacts]
 /// - Upgrades: `FeatureRules`
 /// - Nodes: `NodeRules`, `NodeRemoval`
 /// - Leaders and ISR: `LeaderAndIsrRules` (shared by the others), `LeaderEligibility`, `IsrChangeRules`,

@@ -28,6 +28,9 @@ import org.junit.jupiter.api.Test;
 
 class NodeRemovalTest {
 
+    private static final List<Integer> VOTERS = List.of(1, 2, 3);
+    private static final VoterContacts ALL_IN_CONTACT = new VoterContacts(VOTERS, VOTERS, List.of());
+
     private final TestController cluster = TestController.createWithNodes(1, 2, 3);
 
     @Test
@@ -199,9 +202,28 @@ class NodeRemovalTest {
     @Test
     void aFencedVoterStaysWhileTheOthersAreNoMajority() {
         cluster.fence(1);
-        var refused = assertInstanceOf(Refused.class, cluster.execute(new UnregisterNode(1, true)));
+        assertNeededForMajority(1, new VoterContacts(VOTERS, List.of(1, 2), List.of()));
+        assertEquals(new Done(), cluster.execute(new UnregisterNode(1, ALL_IN_CONTACT)));
+    }
+
+    /// Both are starting. The process of the first one has not ended yet.
+    @Test
+    void aRemovedVoterDoesNotCountForTheMajority() {
+        cluster.fence(2);
+        cluster.fence(3);
+        assertEquals(new Done(), cluster.execute(new UnregisterNode(2, ALL_IN_CONTACT)));
+        assertNeededForMajority(3, ALL_IN_CONTACT);
+    }
+
+    @Test
+    void aFencedNodeStaysWhileTheOnlyVoterHandsOverToIt() {
+        cluster.fence(2);
+        assertNeededForMajority(2, new VoterContacts(List.of(1), List.of(1), List.of(1, 2)));
+    }
+
+    private void assertNeededForMajority(int id, VoterContacts contacts) {
+        var refused = assertInstanceOf(Refused.class, cluster.execute(new UnregisterNode(id, contacts)));
         assertTrue(refused.message().contains("no majority without it"), refused::toString);
-        assertEquals(new Done(), cluster.execute(new UnregisterNode(1, false)));
     }
 
     /// Nothing could be decided without the only voter.
