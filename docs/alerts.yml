@@ -48,7 +48,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} partitions have fewer replicas than their replication factor"
-          action: "`millrace cluster balance` shows whether copies are being made. If there are too few nodes, add one."
+          action: "`millrace cluster balance` shows whether balancing is on, and what moves. If nodes are too few, add one."
 
       - alert: MillraceQuorumIsFar
         expr: millrace_quorum_is_near{job="millrace"} == 0

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /// Metrics about the health of the cluster, exported by every node. Under-replicated partitions are counted by
-/// their leaders, so that the sum over all nodes is the cluster's. The other counts are the same on every node.
+/// their leaders, so that the sum over all nodes is the cluster's. The other counts cover the whole cluster.
 final class ClusterMetrics {
 
     private static final Duration QUORUM_CONTACT_TIMEOUT = Duration.ofSeconds(5);

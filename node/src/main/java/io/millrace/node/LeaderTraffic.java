@@ -2,44 +2,39 @@ package io.millrace.node;
 
 import io.millrace.metadata.balance.Traffic;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
-/// The traffic of one replica while it leads, as an exponential moving average: bursts move no leaders.
+/// The traffic of one replica while it leads, as a moving average over about five minutes.
 ///
-/// Only periods in which it led from start to end count. A former leader keeps its average for one more period,
-/// until the next leader has one.
+/// A period counts if the replica led at its start and at its end. A former leader keeps its average for one more
+/// period, until the next leader has one.
 ///
-/// @param counters those at the end of the last period
-/// @param average  null before the first whole period
-record LeaderTraffic(Counters counters, @Nullable Traffic average) {
+/// @param counters   those at the end of the last period
+/// @param average    [Traffic#UNKNOWN] before a period has counted
+/// @param averagedNs the time that the average covers
+record LeaderTraffic(Counters counters, Traffic average, long averagedNs) {
 
     /// A replica that was not open at the end of the last period.
-    static final LeaderTraffic UNKNOWN = new LeaderTraffic(new Counters(0, 0, false), null);
+    static final LeaderTraffic UNKNOWN = new LeaderTraffic(new Counters(0, 0, false), Traffic.UNKNOWN, 0);
 
-    /// A period of this length replaces the average.
-    private static final double AVERAGING_NS = Duration.ofMinutes(1).toNanos();
+    private static final long MAX_AVERAGED_NS = Duration.ofMinutes(5).toNanos();
 
     /// The counters of a replica at one time.
     record Counters(long bytes, long requests, boolean isLeader) {}
 
     /// The state after one more period.
     LeaderTraffic after(Counters now, long periodNs) {
-        if (!counters.isLeader) return new LeaderTraffic(now, null);
-        // a partition that was opened again counts from 0
-        if (!now.isLeader || now.bytes < counters.bytes) return new LeaderTraffic(now, average);
-        var previous = averageOrNone();
-        double weight = average == null ? 1 : Math.min(1, periodNs / AVERAGING_NS);
+        if (!counters.isLeader && !now.isLeader) return UNKNOWN;
+        boolean wasReopened = now.bytes < counters.bytes || now.requests < counters.requests;
+        if (!counters.isLeader || !now.isLeader || wasReopened) return new LeaderTraffic(now, average, averagedNs);
+        long totalNs = Math.min(averagedNs + periodNs, MAX_AVERAGED_NS);
+        double weight = Math.min(1, (double) periodNs / totalNs);
         double seconds = periodNs / 1e9;
-        long bytes = mix(previous.bytesPerSecond(), (now.bytes - counters.bytes) / seconds, weight);
-        long requests = mix(previous.requestsPerSecond(), (now.requests - counters.requests) / seconds, weight);
-        return new LeaderTraffic(now, new Traffic(bytes, requests));
+        long bytes = mix(average.bytesPerSecond(), (now.bytes - counters.bytes) / seconds, weight);
+        long requests = mix(average.requestsPerSecond(), (now.requests - counters.requests) / seconds, weight);
+        return new LeaderTraffic(now, new Traffic(bytes, requests), totalNs);
     }
 
     private static long mix(long previous, double latest, double weight) {
-        return (long) (previous + weight * (Math.max(0, latest) - previous));
-    }
-
-    Traffic averageOrNone() {
-        return average == null ? Traffic.NONE : average;
+        return Math.round(previous + weight * (latest - previous));
     }
 }

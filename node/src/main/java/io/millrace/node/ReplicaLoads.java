@@ -76,7 +76,7 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
             if (periodNs >= MIN_PERIOD_NS) updateRates(periodNs);
             var loads = new HashMap<PartitionId, PartitionLoad>();
             for (var partition : shard.partitions()) {
-                var led = trafficOf(partition.id()).averageOrNone();
+                var led = trafficOf(partition.id()).average();
                 loads.put(
                         partition.id(),
                         new PartitionLoad(partition.metrics().sizeBytes(), led, !partition.takesRecords()));

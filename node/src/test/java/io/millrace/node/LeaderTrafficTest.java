@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class LeaderTrafficTest {
 
-    private static final Duration PERIOD = Duration.ofSeconds(15);
+    private static final Duration PERIOD = Duration.ofSeconds(30);
 
     private LeaderTraffic traffic = LeaderTraffic.UNKNOWN;
     private long bytes;
@@ -19,7 +19,7 @@ class LeaderTrafficTest {
     private Traffic measure(long bytesPerSecond, boolean isLeader) {
         bytes += bytesPerSecond * PERIOD.toSeconds();
         traffic = traffic.after(new LeaderTraffic.Counters(bytes, bytes / 100, isLeader), PERIOD.toNanos());
-        return traffic.averageOrNone();
+        return traffic.average();
     }
 
     private void leadWith(long bytesPerSecond) {
@@ -29,21 +29,35 @@ class LeaderTrafficTest {
 
     @Test
     void aNewLeaderReportsItsFirstWholePeriod() {
-        assertEquals(Traffic.NONE, measure(300, true));
+        assertEquals(Traffic.UNKNOWN, measure(300, true));
         assertEquals(new Traffic(1_000, 10), measure(1_000, true));
     }
 
     @Test
-    void aBurstCountsByItsShareOfAMinute() {
+    void theFirstPeriodsCountEqually() {
         leadWith(1_000);
-        assertEquals(new Traffic(2_000, 20), measure(5_000, true));
+        assertEquals(new Traffic(3_000, 30), measure(5_000, true));
+    }
+
+    @Test
+    void aBurstCountsByItsShareOfFiveMinutes() {
+        leadWith(1_000);
+        for (int i = 0; i < 100; i++) measure(1_000, true);
+        assertEquals(new Traffic(1_400, 14), measure(5_000, true));
+    }
+
+    @Test
+    void aLeaderThatReturnsAtOnceKeepsItsAverage() {
+        leadWith(1_000);
+        measure(300, false);
+        assertEquals(new Traffic(1_000, 10), measure(300, true));
     }
 
     @Test
     void aFormerLeaderKeepsItsAverageForOnePeriod() {
         leadWith(1_000);
         assertEquals(new Traffic(1_000, 10), measure(300, false));
-        assertEquals(Traffic.NONE, measure(300, false));
+        assertEquals(Traffic.UNKNOWN, measure(300, false));
     }
 
     @Test

@@ -21,6 +21,9 @@ final class EvenLeaders implements BalanceRule {
     private static final long TOLERATED_REQUESTS_PER_SECOND = 1_000;
     private static final double TOLERATED_SHARE = 0.1;
 
+    /// No leader moves because of traffic while that of a larger share of the partitions with records is unknown.
+    private static final double MAX_UNKNOWN_SHARE = 0.05;
+
     /// Smaller improvements are rounding errors.
     private static final double MIN_IMPROVEMENT = 1e-9;
 
@@ -29,6 +32,7 @@ final class EvenLeaders implements BalanceRule {
     private final Quantity bytes;
     private final Quantity requests;
     private final List<PlannedPartition> movable;
+    private final boolean isTrafficKnown;
 
     EvenLeaders(PlannedCluster cluster) {
         this.cluster = cluster;
@@ -42,6 +46,18 @@ final class EvenLeaders implements BalanceRule {
                 .filter(partition ->
                         partition.canBeBalanced() && partition.replicas().size() > 1)
                 .toList();
+        this.isTrafficKnown = isTrafficKnown(cluster.partitions());
+    }
+
+    /// After a restart, the partitions of a node seem idle until their leaders have measured them.
+    private static boolean isTrafficKnown(List<PlannedPartition> partitions) {
+        var withRecords = partitions.stream()
+                .filter(partition -> partition.sizeBytes() > 0)
+                .toList();
+        long unknown = withRecords.stream()
+                .filter(partition -> !partition.isTrafficKnown())
+                .count();
+        return unknown <= withRecords.size() * MAX_UNKNOWN_SHARE;
     }
 
     /// How many partitions each node leads.
@@ -53,7 +69,7 @@ final class EvenLeaders implements BalanceRule {
     public @Nullable Move next() {
         var move = leaders.findMove(pair ->
                 findMove(pair, pair.describe("node %d leads %d partitions, node %d leads %d", PlannedNode::leaders)));
-        if (move != null) return move;
+        if (move != null || !isTrafficKnown) return move;
         move = bytes.findMove(pair -> findMove(
                 pair,
                 pair.describe(

@@ -63,7 +63,7 @@ final class PlannedCluster {
             var partition = new PlannedPartition(id, topic.name(), factor, state, replicas, load);
             partitions.add(partition);
             for (var node : replicas) node.addReplica(load.sizeBytes(), storedBytes(id, node.id()));
-            if (!replicas.isEmpty()) replicas.getFirst().addLeader(load.traffic());
+            if (!replicas.isEmpty()) replicas.getFirst().addLeader(partition.traffic());
         }
     }
 
@@ -71,7 +71,7 @@ final class PlannedCluster {
     /// leader has not measured it yet.
     private PartitionLoad loadOf(PartitionId id, PartitionState state) {
         long largestBytes = 0;
-        var traffic = Traffic.NONE;
+        var traffic = Traffic.UNKNOWN;
         for (int node : state.replicas()) {
             var load = input.load(node).partitions().getOrDefault(id, PartitionLoad.NONE);
             largestBytes = Math.max(largestBytes, load.sizeBytes());

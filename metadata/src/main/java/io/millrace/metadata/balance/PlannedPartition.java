@@ -54,8 +54,13 @@ final class PlannedPartition {
         return load.sizeBytes();
     }
 
+    /// None if it is unknown.
     Traffic traffic() {
-        return load.traffic();
+        return load.traffic().max(Traffic.NONE);
+    }
+
+    boolean isTrafficKnown() {
+        return !load.traffic().equals(Traffic.UNKNOWN);
     }
 
     /// The preferred leader first.

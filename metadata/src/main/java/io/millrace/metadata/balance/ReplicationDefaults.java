@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.model.config.ConfigValues;
 import io.millrace.model.config.CoordinatorSettings;
 import io.millrace.model.config.ServerSettings;
@@ -39,9 +40,8 @@ public record ReplicationDefaults(int topics, int offsets, int transactions, int
     public long countPartitionsMissingReplicas(ClusterImage image) {
         long count = 0;
         for (var topic : image.topics()) {
-            int factor = Math.max(
-                    ownFactor(image, topic),
-                    factorOf(image, topic, image.nodes().size()));
+            int factor =
+                    Math.max(ownFactor(image, topic), factorOf(image, topic, NodeSettings.countTakingReplicas(image)));
             count += topic.partitions().stream()
                     .filter(state -> state.original().size() < factor)
                     .count();

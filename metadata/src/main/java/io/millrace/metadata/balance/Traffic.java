@@ -8,6 +8,9 @@ public record Traffic(long bytesPerSecond, long requestsPerSecond) {
 
     public static final Traffic NONE = new Traffic(0, 0);
 
+    /// Not measured: the replica is a follower, or has not led for long enough. Less than any measured traffic.
+    public static final Traffic UNKNOWN = new Traffic(-1, -1);
+
     Traffic plus(Traffic other) {
         return new Traffic(bytesPerSecond + other.bytesPerSecond, requestsPerSecond + other.requestsPerSecond);
     }

@@ -281,6 +281,14 @@ final class BalancePlannerTest {
     }
 
     @Test
+    void partitionsWhoseTrafficIsUnknownDoNotCountAsIdle() {
+        var layout = withTraffic(100, 0);
+        assertEquals(1, layout.plan(1).size());
+        for (int i = 0; i < 20; i++) layout.setLoad("second-" + i, 0, 1_000, Traffic.UNKNOWN);
+        assertEquals(List.of(), layout.plan(1));
+    }
+
+    @Test
     void smallRequestsAreSpreadOverTheLeaders() {
         var layout = TestLayout.withNodes(1, 2);
         for (int i = 0; i < 8; i++) {
