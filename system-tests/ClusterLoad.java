@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -26,26 +27,30 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 
-/// The clients of `rolling-upgrade` and `resize`: a producer and a consumer group with default settings.
+/// The clients of `rolling-upgrade`, `resize` and `busy-cluster`: a producer and a consumer group with default settings.
 ///
 /// Reads commands from standard input, and prints one line for each:
 ///
 /// - `wait COPIES`: waits until each partition has at least this many replicas, and all of them are in sync
+/// - `empty NODE`: waits until no partition has a replica on this node
 /// - `create COUNT`: creates this many more partitions, which stay empty
 /// - `balance`: waits until all nodes hold and lead about the same number of partitions
+/// - `traffic MIB`: also writes this many MiB a second, see [SkewedTraffic]
+/// - `even NODES`: waits until this many nodes get about the same share of that traffic
 /// - `observe SECONDS`: lets the clients run for this long, to have latencies to compare with
 /// - `report STEP`: prints what the producer has seen since the last report, and the longest time of a metadata change
-/// - `finish`: stops the producer, and checks that both consumers and all partitions have exactly its records
+/// - `finish MAX_WAIT_MS`: stops the producer, and checks that both consumers and all partitions have exactly its records,
+///   and how long they have waited
 class ClusterLoad {
 
     private static final String TOPIC = "load";
     private static final int PARTITIONS = 6;
     private static final int RECORDS_PER_SECOND = 500;
-    private static final long MAX_WAIT_MS = 1_000;
     private static final int PARTITIONS_PER_TOPIC = 1_000;
 
     /// How many more or fewer partitions than the average a node may have, and which part of the average.
@@ -96,6 +101,7 @@ class ClusterLoad {
                 var commands = new BufferedReader(new InputStreamReader(System.in))) {
             var topic = new NewTopic(TOPIC, Optional.of(PARTITIONS), Optional.empty());
             admin.createTopics(List.of(topic)).all().get();
+            var traffic = new SkewedTraffic(admin);
             var producer = Thread.ofPlatform().start(this::produce);
             var consumer = Thread.ofPlatform().start(this::consume);
             Thread.ofPlatform().daemon().start(() -> changeMetadata(admin));
@@ -103,8 +109,14 @@ class ClusterLoad {
                 var words = line.split(" ", 2);
                 switch (words[0]) {
                     case "wait" -> System.out.println(awaitInSync(admin, Integer.parseInt(words[1])));
+                    case "empty" -> System.out.println(awaitEmpty(admin, Integer.parseInt(words[1])));
                     case "create" -> System.out.println(create(admin, Integer.parseInt(words[1])));
                     case "balance" -> System.out.println(awaitBalance(admin));
+                    case "traffic" -> {
+                        traffic.start(bootstrap, Integer.parseInt(words[1]));
+                        System.out.println("writing " + words[1] + " MiB/s");
+                    }
+                    case "even" -> System.out.println(awaitEvenTraffic(traffic, Integer.parseInt(words[1])));
                     case "observe" -> {
                         Thread.sleep(Duration.ofSeconds(Long.parseLong(words[1])));
                         System.out.println("observed for " + words[1] + " s");
@@ -116,7 +128,7 @@ class ClusterLoad {
                         consumer.join(TIMEOUT.toMillis());
                         isReadComplete = true;
                         consumer.join();
-                        return check();
+                        return check(Long.parseLong(words[1])) && traffic.check();
                     }
                     default -> throw new IllegalArgumentException(line);
                 }
@@ -197,6 +209,23 @@ class ClusterLoad {
                         .allMatch(count -> Math.abs(count - average) <= Math.max(MAX_IMBALANCE, MAX_RELATIVE_IMBALANCE * average));
     }
 
+    private String awaitEvenTraffic(SkewedTraffic traffic, int nodes) throws Exception {
+        long startNs = System.nanoTime();
+        while (true) {
+            var percent = traffic.percentByLeader();
+            var elapsed = Duration.ofNanos(System.nanoTime() - startNs);
+            var state = "after %d s the nodes lead %s percent of %.1f MiB/s".formatted(
+                    elapsed.toSeconds(),
+                    percent.values().stream().map("%.1f"::formatted).toList(),
+                    traffic.acknowledgedMibPerSecond());
+            boolean isEven = percent.size() == nodes
+                    && percent.values().stream().allMatch(share -> Math.abs(share * nodes / 100 - 1) <= MAX_RELATIVE_IMBALANCE);
+            if (isEven) return "even: " + state;
+            if (elapsed.compareTo(BALANCE_TIMEOUT) > 0) return timedOut("not even: " + state);
+            LockSupport.parkNanos(500_000_000);
+        }
+    }
+
     private static Collection<TopicDescription> describeAll(Admin admin) throws Exception {
         var options = new ListTopicsOptions().listInternal(true);
         return admin.describeTopics(admin.listTopics(options).names().get()).allTopicNames().get().values();
@@ -214,17 +243,33 @@ class ClusterLoad {
     }
 
     private String awaitInSync(Admin admin, int copies) throws Exception {
-        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        while (System.nanoTime() < deadlineNs) {
-            boolean isInSync = describeAll(admin).stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .allMatch(partition -> partition.leader() != null
-                            && partition.replicas().size() >= copies
-                            && partition.isr().size() == partition.replicas().size());
-            if (isInSync) return "all partitions have %d copies in sync".formatted(copies);
+        return awaitAllPartitions(
+                admin,
+                TIMEOUT,
+                "have %d copies in sync".formatted(copies),
+                partition -> partition.leader() != null
+                        && partition.replicas().size() >= copies
+                        && partition.isr().size() == partition.replicas().size());
+    }
+
+    private String awaitEmpty(Admin admin, int node) throws Exception {
+        return awaitAllPartitions(
+                admin,
+                BALANCE_TIMEOUT,
+                "have left node " + node,
+                partition -> partition.replicas().stream().noneMatch(replica -> replica.id() == node));
+    }
+
+    private String awaitAllPartitions(Admin admin, Duration timeout, String what, Predicate<TopicPartitionInfo> condition)
+            throws Exception {
+        long startNs = System.nanoTime();
+        while (true) {
+            boolean isMet = describeAll(admin).stream().flatMap(topic -> topic.partitions().stream()).allMatch(condition);
+            var elapsed = Duration.ofNanos(System.nanoTime() - startNs);
+            if (isMet) return "after %d s all partitions %s".formatted(elapsed.toSeconds(), what);
+            if (elapsed.compareTo(timeout) > 0) return timedOut("not all partitions " + what);
             LockSupport.parkNanos(100_000_000);
         }
-        return timedOut("not in sync after " + TIMEOUT);
     }
 
     /// The test goes on, so that the records are checked, and fails at its end.
@@ -249,7 +294,7 @@ class ClusterLoad {
         return values.isEmpty() ? 0 : values.get((int) Math.ceil(values.size() * 0.99) - 1);
     }
 
-    private boolean check() {
+    private boolean check(long maxWaitMs) {
         long wrong = 0;
         try (var consumer = new KafkaConsumer<>(
                 Map.of("bootstrap.servers", bootstrap), new LongDeserializer(), new LongDeserializer())) {
@@ -273,6 +318,6 @@ class ClusterLoad {
         System.out.printf(
                 "%d records: %d failed, %d lost, repeated or out of order, %d not seen by the group; longest wait per step: median %d ms, p99 %d ms%n",
                 sent, failures.get(), wrong, sent - consumed.size(), waitsMs.get(waitsMs.size() / 2), p99);
-        return !hasTimedOut && failures.get() == 0 && wrong == 0 && consumed.size() == sent && p99 <= MAX_WAIT_MS;
+        return !hasTimedOut && failures.get() == 0 && wrong == 0 && consumed.size() == sent && p99 <= maxWaitMs;
     }
 }

@@ -36,22 +36,25 @@ start() {
     failed "node $node did not become ready"
 }
 
-# join HOME NODE: starts a new node that joins the cluster of node 1
-join() { start "$1" "$2" --join "127.0.0.1:$((PORT + 3))" --token "$(head -n 1 "$WORK/node1/cluster.key")"; }
+# join HOME NODE [ARGUMENT...]: starts a new node that joins the cluster of node 1
+join() { start "$@" --join "127.0.0.1:$((PORT + 3))" --token "$(head -n 1 "$WORK/node1/cluster.key")"; }
 
 stop() { kill "${PIDS[$1]}"; wait "${PIDS[$1]}" || true; PIDS[$1]=0; }
 
 # start_load HOME NODE...: starts the clients, with the addresses of these nodes
 start_load() {
-    local home="$1"
+    LOAD_HOME="$1"
     shift
     BOOTSTRAP="$(for node in "$@"; do address "$node"; done | paste -sd ,)"
     coproc LOAD {
         # the optimising compiler of the clients would take an eighth of two cores from the nodes
-        exec "$JAVA" -cp "$home/lib/*" -Xmx256m -XX:TieredStopAtLevel=1 -Dtinylog.level=off \
+        exec "$JAVA" -cp "$LOAD_HOME/lib/*" -Xmx256m -XX:TieredStopAtLevel=1 -Dtinylog.level=off \
             "$HERE/ClusterLoad.java" "$BOOTSTRAP" 2>"$WORK/load.log"
     }
 }
+
+# millrace ARGUMENT...: runs a command of the distribution of the clients
+millrace() { MILLRACE_BOOTSTRAP="$BOOTSTRAP" "$LOAD_HOME/bin/millrace" "$@"; }
 
 # ask COMMAND...: sends a command to the clients, and prints their answer
 ask() { echo "$*" >&"${LOAD[1]}"; read -r answer <&"${LOAD[0]}" || failed "the clients ended"; echo "$NAME: $answer"; }
@@ -75,5 +78,5 @@ pauses() {
     done
 }
 
-# finish: checks what the clients have written and read
-finish() { ask finish; wait "$LOAD_PID" || failed "see above"; echo "$NAME: passed"; }
+# finish [MAX_WAIT_MS]: checks what the clients have written and read, and that no record has waited for longer
+finish() { ask finish "${1:-1000}"; wait "$LOAD_PID" || failed "see above"; echo "$NAME: passed"; }
