@@ -16,6 +16,9 @@ final class LogStart {
     /// The directory sync after a deletion that was made to free space is still pending.
     private volatile boolean isFreeingSpace;
 
+    /// Whether a power failure may bring back deleted segments, also those of an earlier process.
+    private boolean hasUnsyncedDeletions = true;
+
     LogStart(LogComponents components, long offset) {
         this.components = components;
         this.offset = offset;
@@ -68,7 +71,9 @@ final class LogStart {
     /// The files of removed segments, once the log start offset after them is on the disk. If they were deleted
     /// earlier, a power failure could bring back some and not others.
     List<Path> takeRemovedFiles() throws IOException {
-        return components.segments().takeRemovedFiles(checkpointedOffset());
+        var files = components.segments().takeRemovedFiles(checkpointedOffset());
+        hasUnsyncedDeletions |= !files.isEmpty();
+        return files;
     }
 
     /// When the disk is too full to write the log start offset, deletes removed segments all the same: the
@@ -80,7 +85,9 @@ final class LogStart {
                 || !partitionDir.diskSpace().isFull()
                 || !components.segments().hasRemovedSegments()) return;
         isFreeingSpace = true;
-        DelayedFileDeletion.deleteAfterDirectorySync(
-                components.segments().takeOldestRemovedFiles(), partitionDir, config, () -> isFreeingSpace = false);
+        var files =
+                hasUnsyncedDeletions ? List.<Path>of() : components.segments().takeOldestRemovedFiles();
+        hasUnsyncedDeletions = false;
+        DelayedFileDeletion.deleteAfterDirectorySync(files, partitionDir, config, () -> isFreeingSpace = false);
     }
 }

@@ -374,6 +374,30 @@ class FullDiskTest {
         assertTrue(cameBack > 0);
     }
 
+    /// The first segment is before the start offset on the disk, so it is deleted without a sync of its directory.
+    @Test
+    void aSegmentDeletedBeforeThoseThatFreeSpaceLeavesNoGapWhenItReappears() throws IOException {
+        for (int seed = 0; seed < 100; seed++) {
+            var rig = new LogFixture("segment.bytes", "1000", "flush.messages", "2");
+            var disk = new CrashingDisk(rig.disk);
+            rig.seenDisk = disk;
+            var log = rig.open();
+            append(log, 40, 100);
+            rig.work.runEverything();
+            log.advanceStartOffset(7);
+            rig.work.runEverything();
+            fill(rig, 0);
+            log.advanceStartOffset(35);
+            rig.work.runEverything();
+            for (int step = 0; step < 3; step++) log.applyRetention();
+            rig.kill();
+            disk.restart(new Random(seed));
+            rig.disk.setCapacity(PLENTY);
+            log = rig.open();
+            assertEquals(40 - log.startOffset(), sizesIn(log, 40).size(), "seed " + seed);
+        }
+    }
+
     /// The disk fills up and gets space again at random, the process is killed, the power fails. Acknowledged
     /// records survive, and in the end everything works.
     @Test
