@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -20,6 +21,7 @@ final class ControllerLocator {
 
     private final int self;
     private final Supplier<List<Integer>> peers;
+    private final BooleanSupplier isRaftLeader;
     private int controllerId = UNKNOWN;
 
     /// The controller according to a node that is not the controller itself; used for one request.
@@ -30,9 +32,11 @@ final class ControllerLocator {
     /// The highest feature level of a cluster that each node supports, by node id.
     private final Map<Integer, Integer> maxLevels = new TreeMap<>();
 
-    /// @param self  this node
-    /// @param peers the other nodes, which may know the controller
-    ControllerLocator(int self, Supplier<List<Integer>> peers) {
+    /// @param self         this node
+    /// @param peers        the other nodes, which may know the controller
+    /// @param isRaftLeader whether the Raft log of this node is the leader now
+    ControllerLocator(int self, Supplier<List<Integer>> peers, BooleanSupplier isRaftLeader) {
+        this.isRaftLeader = isRaftLeader;
         this.self = self;
         this.peers = peers;
     }
@@ -57,7 +61,9 @@ final class ControllerLocator {
     /// The node to send the next request to: the controller, else a node that may know it, a different one each
     /// time. [#UNKNOWN] if there is none, or if this node itself is about to become the controller.
     int nextRequestTarget() {
-        if (controllerId == self) return UNKNOWN;
+        if (controllerId == self && isRaftLeader.getAsBoolean()) return UNKNOWN;
+        // a leader that is deposed before it becomes the controller is not notified, and may not be a voter any more
+        invalidate(self);
         if (controllerId != UNKNOWN) return controllerId;
         if (hint != UNKNOWN) {
             int hintedNode = hint;

@@ -78,7 +78,8 @@ public final class QuorumPeers {
         this.quorumLoop = quorumLoop;
         this.clock = clock;
         this.metadataCache = metadataCache;
-        this.controllerLocator = new ControllerLocator(context.nodeId(), context.peerAddresses()::others);
+        this.controllerLocator =
+                new ControllerLocator(context.nodeId(), context.peerAddresses()::others, this::isRaftLeader);
         this.peerChannels = new PeerChannels(context.channelFactory(), context.peerAddresses(), quorumLoop);
         this.processProbe = new ProcessProbe(quorumLoop, clock, peerChannels, this::onProcessEnded);
         this.controllerForwarder = new ControllerForwarder(
@@ -297,6 +298,11 @@ public final class QuorumPeers {
                 livenessMonitor.whenReplicasMayLeave(command).map(_ -> new UnregisterNode(id, voterContacts()));
             default -> livenessMonitor.whenReplicasMayLeave(command);
         };
+    }
+
+    private boolean isRaftLeader() {
+        var state = quorum.state();
+        return state != null && state.leader() == context.nodeId();
     }
 
     private VoterContacts voterContacts() {

@@ -56,7 +56,7 @@ class ControllerForwarderTest {
                 loop,
                 loop,
                 cache,
-                new ControllerLocator(2, List::of),
+                new ControllerLocator(2, List::of, () -> false),
                 new PeerChannels(channels, new PeerAddresses(2, "", _ -> {}), loop),
                 (_, _) -> false);
         var responses = new ArrayList<ControllerResponse>();

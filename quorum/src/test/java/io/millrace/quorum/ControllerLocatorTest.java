@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class ControllerLocatorTest {
 
-    private final ControllerLocator locator = new ControllerLocator(1, () -> List.of(2, 3));
+    private boolean isRaftLeader = true;
+    private final ControllerLocator locator = new ControllerLocator(1, () -> List.of(2, 3), () -> isRaftLeader);
 
     @Test
     void aHintOfAnotherNodeIsUsedForOneRequest() {
@@ -40,6 +41,14 @@ class ControllerLocatorTest {
         assertEquals(3, locator.nextRequestTarget());
         locator.onLeaderElected(1);
         assertEquals(ControllerLocator.UNKNOWN, locator.nextRequestTarget());
+    }
+
+    @Test
+    void aLeaderThatIsDeposedBeforeItBecomesTheControllerAsksOthers() {
+        locator.onLeaderElected(1);
+        isRaftLeader = false;
+        assertEquals(2, locator.nextRequestTarget());
+        assertEquals(ControllerLocator.UNKNOWN, locator.controllerId());
     }
 
     @Test
