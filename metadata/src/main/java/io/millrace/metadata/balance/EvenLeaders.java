@@ -19,7 +19,13 @@ final class EvenLeaders implements BalanceRule {
     private static final int TOLERATED_LEADERS = 2;
     private static final long TOLERATED_BYTES_PER_SECOND = 256 * KIB;
     private static final long TOLERATED_REQUESTS_PER_SECOND = 1_000;
-    private static final double TOLERATED_SHARE = 0.1;
+    private static final double TOLERATED_SHARE_OF_LEADERS = 0.1;
+
+    /// Leaves room for errors of measurement: the traffic of a node is to be within 10% of the average.
+    private static final double TOLERATED_SHARE_OF_TRAFFIC = 0.08;
+
+    /// Where both cannot be even, traffic matters much more than the number of partitions.
+    private static final double WEIGHT_OF_LEADERS = 1.0 / 16;
 
     /// No leader moves because of traffic while that of a larger share of the partitions with records is unknown.
     private static final double MAX_UNKNOWN_SHARE = 0.05;
@@ -39,9 +45,13 @@ final class EvenLeaders implements BalanceRule {
         var nodes = cluster.availableNodes();
         this.leaders = leaders(nodes);
         this.requests = new Quantity(
-                nodes, PlannedNode::ledRequestsPerSecond, _ -> 1, TOLERATED_REQUESTS_PER_SECOND, TOLERATED_SHARE);
+                nodes,
+                PlannedNode::ledRequestsPerSecond,
+                _ -> 1,
+                TOLERATED_REQUESTS_PER_SECOND,
+                TOLERATED_SHARE_OF_TRAFFIC);
         this.bytes = new Quantity(
-                nodes, PlannedNode::ledBytesPerSecond, _ -> 1, TOLERATED_BYTES_PER_SECOND, TOLERATED_SHARE);
+                nodes, PlannedNode::ledBytesPerSecond, _ -> 1, TOLERATED_BYTES_PER_SECOND, TOLERATED_SHARE_OF_TRAFFIC);
         this.movable = cluster.partitions().stream()
                 .filter(partition ->
                         partition.canBeBalanced() && partition.replicas().size() > 1)
@@ -62,7 +72,7 @@ final class EvenLeaders implements BalanceRule {
 
     /// How many partitions each node leads.
     static Quantity leaders(List<PlannedNode> nodes) {
-        return new Quantity(nodes, PlannedNode::leaders, _ -> 1, TOLERATED_LEADERS, TOLERATED_SHARE);
+        return new Quantity(nodes, PlannedNode::leaders, _ -> 1, TOLERATED_LEADERS, TOLERATED_SHARE_OF_LEADERS);
     }
 
     @Override
@@ -97,7 +107,7 @@ final class EvenLeaders implements BalanceRule {
         for (var partition : movable) {
             if (partition.replicas().getFirst() != pair.source()
                     || !partition.replicas().contains(pair.target())) continue;
-            double change = leaders.changeOfUnevenness(pair, 1)
+            double change = WEIGHT_OF_LEADERS * leaders.changeOfUnevenness(pair, 1)
                     + bytes.changeOfUnevenness(
                             pair, (double) partition.traffic().bytesPerSecond())
                     + requests.changeOfUnevenness(

@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.balance.Move;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -23,20 +25,46 @@ final class BalanceConvergenceTest {
 
     @Test
     void planningEndsAndNeverReducesCopies() {
-        long firstSeed = new Random().nextLong();
+        forEachSeed(new Random().nextLong(), seed -> balance(randomLayout(new Random(seed))));
+    }
+
+    /// A third of the partitions are idle, and a few get four times as much as the rest. The seeds are fixed: in
+    /// rare clusters a node leads only busy partitions, and no single move makes the traffic more even.
+    @Test
+    void aFourthNodeGetsItsShareOfTheTrafficWithinTenPercent() {
+        forEachSeed(0, seed -> {
+            var random = new Random(seed);
+            var layout = TestLayout.withNodes(1, 2, 3);
+            var weights =
+                    IntStream.range(0, 70).map(i -> i < 8 ? 4 : i < 48 ? 1 : 0).toArray();
+            for (int i = 0; i < weights.length; i++) {
+                var replicas = new ArrayList<>(List.of(1, 2, 3));
+                Collections.shuffle(replicas, random);
+                layout.addTopic("topic-" + i, replicas);
+                layout.setLoad("topic-" + i, 0, 1 << 20, (long) weights[i] << 20);
+            }
+            layout.addNode(4, "");
+            balance(layout);
+            var led = new int[4];
+            for (int i = 0; i < weights.length; i++)
+                led[layout.replicas("topic-" + i, 0).getFirst() - 1] += weights[i];
+            double average = IntStream.of(weights).sum() / 4.0;
+            for (int weight : led) assertEquals(average, weight, average / 10, () -> Arrays.toString(led));
+        });
+    }
+
+    private static void forEachSeed(long firstSeed, LongConsumer test) {
         for (int i = 0; i < CLUSTERS; i++) {
             long seed = firstSeed + i;
             try {
-                balance(seed);
+                test.accept(seed);
             } catch (AssertionError e) {
                 throw new AssertionError("seed " + seed, e);
             }
         }
     }
 
-    private static void balance(long seed) {
-        var random = new Random(seed);
-        var layout = randomLayout(random);
+    private static void balance(TestLayout layout) {
         for (int plans = 0; ; plans++) {
             assertTrue(plans < MAX_PLANS, () -> "moves go on: " + layout.plan(MOVES_PER_PLAN));
             var moves = layout.plan(MOVES_PER_PLAN);

@@ -268,9 +268,9 @@ final class BalancePlannerTest {
     }
 
     @Test
-    void trafficMayDifferFromTheAverageByTenPercent() {
-        assertEquals(List.of(), withTraffic(109, 91).plan(1));
-        assertEquals(1, withTraffic(112, 88).plan(1).size());
+    void trafficMayDifferFromTheAverageByEightPercent() {
+        assertEquals(List.of(), withTraffic(107, 93).plan(1));
+        assertEquals(1, withTraffic(109, 91).plan(1).size());
     }
 
     @Test
