@@ -114,7 +114,7 @@ final class NodeEmptying {
                                 node.id(),
                                 obstacles.getFirst(),
                                 more == 0 ? "" : ", and %d more reasons".formatted(more)),
-                "let another node take replicas, or join first; see: millrace node list, millrace cluster invite"
+                "add a node, or let one take replicas again; see: millrace node list"
                         + alternative.map(way -> "; or " + way).orElse(""));
     }
 

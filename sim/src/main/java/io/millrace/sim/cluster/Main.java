@@ -61,6 +61,8 @@ public final class Main {
             var flags = parseOptions(options);
             installLogging(flags.getOrDefault(LOG, ""));
             var scenario = flags.getOrDefault(SCENARIO, ClusterScenario.FIXED.option());
+            if (flags.containsKey(SEED) && (scenario.contains(",") || scenario.equals(ALL_SCENARIOS)))
+                throw new IllegalArgumentException("--seed runs one scenario; for several, use --seeds 1 --from N");
             if (flags.containsKey(SEED)) return runSeed(ClusterScenario.ofOption(scenario), number(flags, SEED, 0));
             var scenarios = scenario.equals(ALL_SCENARIOS)
                     ? List.of(ClusterScenario.values())
