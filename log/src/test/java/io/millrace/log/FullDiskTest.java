@@ -17,8 +17,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A full disk, independent of the reserve.
 class FullDiskTest {
@@ -345,9 +348,11 @@ class FullDiskTest {
     }
 
     /// There is no space to write the start offset, and after a power failure only some of the renames survive.
-    @Test
-    void segmentsDeletedToFreeSpaceLeaveNoGapWhenTheyReappear() throws IOException {
-        int cameBack = 0;
+    /// Segments before the start offset on the disk are deleted without a sync of their directory.
+    @ParameterizedTest
+    @CsvSource({"0, 20", "7, 3"})
+    void segmentsDeletedToFreeSpaceLeaveNoGapWhenTheyReappear(int checkpointedStart, int steps) throws IOException {
+        var starts = new TreeSet<Long>();
         for (int seed = 0; seed < 100; seed++) {
             var rig = new LogFixture("segment.bytes", "1000", "flush.messages", "2");
             var disk = new CrashingDisk(rig.disk);
@@ -355,11 +360,13 @@ class FullDiskTest {
             var log = rig.open();
             append(log, 40, 100);
             rig.work.runEverything();
+            log.advanceStartOffset(checkpointedStart);
+            rig.work.runEverything();
             fill(rig, 0);
             log.advanceStartOffset(35);
             rig.work.runEverything();
-            assertEquals(0, log.checkpointedStartOffset());
-            for (int step = 0; step < 20; step++) {
+            assertEquals(checkpointedStart, log.checkpointedStartOffset());
+            for (int step = 0; step < steps; step++) {
                 log.applyRetention();
                 if (step % 5 == seed % 5) rig.work.runCommitsAndSyncs();
             }
@@ -367,35 +374,11 @@ class FullDiskTest {
             disk.restart(new Random(seed));
             rig.disk.setCapacity(PLENTY);
             log = rig.open();
-            assertTrue(log.startOffset() > 0, "nothing went");
-            if (log.startOffset() < 30) cameBack++;
+            starts.add(log.startOffset());
             assertEquals(40 - log.startOffset(), sizesIn(log, 40).size(), "seed " + seed);
         }
-        assertTrue(cameBack > 0);
-    }
-
-    /// The first segment is before the start offset on the disk, so it is deleted without a sync of its directory.
-    @Test
-    void aSegmentDeletedBeforeThoseThatFreeSpaceLeavesNoGapWhenItReappears() throws IOException {
-        for (int seed = 0; seed < 100; seed++) {
-            var rig = new LogFixture("segment.bytes", "1000", "flush.messages", "2");
-            var disk = new CrashingDisk(rig.disk);
-            rig.seenDisk = disk;
-            var log = rig.open();
-            append(log, 40, 100);
-            rig.work.runEverything();
-            log.advanceStartOffset(7);
-            rig.work.runEverything();
-            fill(rig, 0);
-            log.advanceStartOffset(35);
-            rig.work.runEverything();
-            for (int step = 0; step < 3; step++) log.applyRetention();
-            rig.kill();
-            disk.restart(new Random(seed));
-            rig.disk.setCapacity(PLENTY);
-            log = rig.open();
-            assertEquals(40 - log.startOffset(), sizesIn(log, 40).size(), "seed " + seed);
-        }
+        assertTrue(starts.first() > 0, "nothing was deleted");
+        assertTrue(starts.first() < 30, "nothing reappeared");
     }
 
     /// The disk fills up and gets space again at random, the process is killed, the power fails. Acknowledged
