@@ -10,7 +10,7 @@ final class FetchedBacklog {
 
     private long leaderHighWatermark = UNKNOWN;
 
-    /// How far the leader has advanced, less what fetches have made up for.
+    /// The growth of the leader's high watermark that is not yet exempted in a fetch, in offsets.
     private long newOffsets;
 
     private int lastBytes;

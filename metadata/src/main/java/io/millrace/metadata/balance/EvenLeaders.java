@@ -21,7 +21,7 @@ final class EvenLeaders implements BalanceRule {
     private static final long TOLERATED_REQUESTS_PER_SECOND = 1_000;
     private static final double TOLERATED_SHARE_OF_LEADERS = 0.1;
 
-    /// Leaves room for errors of measurement: the traffic of a node is to be within 10% of the average.
+    /// Less than the target of 10%, because measured rates are not exact.
     private static final double TOLERATED_SHARE_OF_TRAFFIC = 0.08;
 
     /// Where both cannot be even, traffic matters much more than the number of partitions.
