@@ -15,6 +15,9 @@ public interface FileIoExecutor extends AutoCloseable {
         runOnCommitThread(task);
     }
 
+    /// Lets the task of the last [#runOnCommitThreadSoon] start now, if it still waits. Does not block.
+    default void endCommitDelay() {}
+
     /// Runs `task` on the sync thread, of which there is one, in order. For background syncs that no request
     /// waits for.
     void runOnSyncThread(Runnable task);

@@ -32,6 +32,17 @@ class FileIoThreadsTest {
         }
     }
 
+    @Test
+    void aDelayedCommitStartsWhenItsDelayIsEnded() throws InterruptedException {
+        var hasRun = new CountDownLatch(1);
+        try (var threads = new FileIoThreads(1, TimeUnit.SECONDS.toNanos(30))) {
+            threads.runOnCommitThreadSoon(hasRun::countDown);
+            assertEquals(1, hasRun.getCount());
+            threads.endCommitDelay();
+            assertTrue(hasRun.await(10, TimeUnit.SECONDS), "the commit still waits");
+        }
+    }
+
     /// Each of them syncs files, and commits wait for the same disk.
     @Test
     void onlyAFewBlockingTasksRunAtTheSameTime() throws InterruptedException {

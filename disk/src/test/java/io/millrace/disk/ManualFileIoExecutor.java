@@ -12,6 +12,7 @@ public class ManualFileIoExecutor implements FileIoExecutor {
     private final Queue<Runnable> syncs = new ArrayDeque<>();
     private final Queue<Runnable> delayed = new ArrayDeque<>();
     private int delayedCommits;
+    private int endedDelays;
     private boolean isCrashed;
     private boolean isClosed;
 
@@ -32,6 +33,16 @@ public class ManualFileIoExecutor implements FileIoExecutor {
     /// How many commits were scheduled with [#runOnCommitThreadSoon].
     public int delayedCommits() {
         return delayedCommits;
+    }
+
+    @Override
+    public void endCommitDelay() {
+        endedDelays++;
+    }
+
+    /// How often [#endCommitDelay] was called.
+    public int endedDelays() {
+        return endedDelays;
     }
 
     @Override

@@ -58,8 +58,7 @@ public final class GroupCommit {
     /// The commit that is scheduled or running; null if there is none.
     private StallDetector.@Nullable Wait commitWait;
 
-    /// The number of logs in the last commit.
-    private int lastCommitLogCount;
+    private final CommitDelay delay = new CommitDelay();
 
     /// Whether the last commit is repeated because of a failure that passes. Only the first such failure is
     /// logged.
@@ -80,7 +79,7 @@ public final class GroupCommit {
     public void submit(LogCommitState log, PinnedFile file, long baseOffset, int fromBytes, int toBytes, long end) {
         boolean mustStart;
         synchronized (pendingLock) {
-            if (log.add(file, baseOffset, fromBytes, toBytes, end)) pendingLogs.add(log);
+            if (log.add(file, baseOffset, fromBytes, toBytes, end)) addPending(log);
             mustStart = tryScheduleCommit();
         }
         if (mustStart) startCommit();
@@ -90,10 +89,15 @@ public final class GroupCommit {
     public void submitSegments(LogCommitState log, List<Path> segments, long end) {
         boolean mustStart;
         synchronized (pendingLock) {
-            if (log.addWholeSegments(segments, end)) pendingLogs.add(log);
+            if (log.addWholeSegments(segments, end)) addPending(log);
             mustStart = tryScheduleCommit();
         }
         if (mustStart) startCommit();
+    }
+
+    private void addPending(LogCommitState log) {
+        pendingLogs.add(log);
+        if (delay.tryEnd(pendingLogs.size())) logDir.fileIoExecutor().endCommitDelay();
     }
 
     /// Whether the caller must schedule a commit. Only one commit is scheduled or running at a time.
@@ -103,12 +107,11 @@ public final class GroupCommit {
         return true;
     }
 
-    /// Schedules a commit. If fewer logs have pending appends than in the last commit, it starts a moment
-    /// later, so that more of them can join: this saves syncs and CPU time.
+    /// Schedules a commit, at once or after a [CommitDelay].
     private void startCommit() {
         boolean isWorthWaiting;
         synchronized (pendingLock) {
-            isWorthWaiting = lastCommitLogCount > 1 && pendingLogs.size() < lastCommitLogCount;
+            isWorthWaiting = delay.tryBegin(pendingLogs.size(), logDir.clock().monotonicNs());
         }
         if (isWorthWaiting) logDir.fileIoExecutor().runOnCommitThreadSoon(this::runCommit);
         else logDir.fileIoExecutor().runOnCommitThread(this::runCommit);
@@ -127,6 +130,7 @@ public final class GroupCommit {
         synchronized (pendingLock) {
             if (commitWait != null) commitWait.close();
             commitWait = null;
+            delay.onCommitEnd(logDir.clock().monotonicNs());
             mustStart = tryScheduleCommit();
         }
         if (mustStart) startCommit();
@@ -202,7 +206,7 @@ public final class GroupCommit {
     private List<CommitBatch> takePending() {
         synchronized (pendingLock) {
             var taken = pendingLogs.stream().map(LogCommitState::takeBatch).toList();
-            lastCommitLogCount = taken.size();
+            delay.onCommitStart(taken.size());
             pendingLogs = new ArrayList<>();
             return taken;
         }

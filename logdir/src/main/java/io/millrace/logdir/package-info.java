@@ -13,7 +13,8 @@
 ///
 /// Types by topic:
 ///
-/// - Group commit: [GroupCommit], [GroupCommitConfig], [LogCommitState], [CommitPriority], [Durability].
+/// - Group commit: [GroupCommit], [GroupCommitConfig], [LogCommitState], [CommitDelay], [CommitPriority],
+///   [Durability].
 /// - Write-ahead log: [WriteAheadLog], [WalFrame], [WalEntry], [WalSalt], [WalReclaimer]; for recovery [WalReplay],
 ///   [WalReader], [WalPartitionState].
 /// - Files: [PartitionName], [LogFileNames], [PartitionMetadataFile], [OffsetCheckpoints],
