@@ -30,8 +30,11 @@ public interface DiskFile extends Closeable {
     /// Returns the number of bytes, which may be 0, also at the end of the file.
     long transferTo(long positionBytes, long maxBytes, WritableByteChannel to) throws IOException;
 
-    /// Reads this range into the page cache, up to the end of the file. Suppresses further readahead where the
-    /// system allows it. Returns the number of bytes read.
+    /// Tells the system that exactly this range is read next, so that it does not read ahead of it. That is slower
+    /// and takes more CPU time, but keeps the disk free for others.
+    default void suppressReadahead(long positionBytes, long lengthBytes) {}
+
+    /// Reads this range into the page cache, up to the end of the file. Returns the number of bytes read.
     default long loadIntoPageCache(long positionBytes, long lengthBytes) throws IOException {
         var scratch = ByteBuffer.allocate((int) Math.min(PAGE_CACHE_READ_BYTES, lengthBytes));
         long total = 0;

@@ -149,6 +149,11 @@ public abstract class ForwardingDisk implements Disk {
         }
 
         @Override
+        public void suppressReadahead(long positionBytes, long lengthBytes) {
+            file.suppressReadahead(positionBytes, lengthBytes);
+        }
+
+        @Override
         public long loadIntoPageCache(long positionBytes, long lengthBytes) throws IOException {
             return file.loadIntoPageCache(positionBytes, lengthBytes);
         }

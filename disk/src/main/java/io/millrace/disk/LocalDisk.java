@@ -298,8 +298,12 @@ public final class LocalDisk implements Disk {
         }
 
         @Override
-        public long loadIntoPageCache(long positionBytes, long lengthBytes) throws IOException {
+        public void suppressReadahead(long positionBytes, long lengthBytes) {
             LinuxPageCache.load(path, positionBytes, lengthBytes);
+        }
+
+        @Override
+        public long loadIntoPageCache(long positionBytes, long lengthBytes) throws IOException {
             if (nullDevice == null) return DiskFile.super.loadIntoPageCache(positionBytes, lengthBytes);
             long total = 0;
             while (total < lengthBytes) {

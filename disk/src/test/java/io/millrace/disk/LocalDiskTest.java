@@ -41,7 +41,7 @@ class LocalDiskTest {
 
     /// Further readahead would delay concurrent syncs.
     @Test
-    void loadingIntoThePageCacheLoadsNothingElse() throws IOException {
+    void withoutReadaheadNothingElseIsLoaded() throws IOException {
         var path = dir.resolve("cold.log");
         writePastThePageCache(path, 16 << 20);
         int chunkBytes = 256 << 10;
@@ -49,8 +49,10 @@ class LocalDiskTest {
         try (var file = new LocalDisk().openToRead(path);
                 var channel = FileChannel.open(path)) {
             assumeFalse(isLoaded(channel, 0, loadedBytes), "this file system is in memory only");
-            for (int from = 0; from < loadedBytes; from += chunkBytes)
+            for (int from = 0; from < loadedBytes; from += chunkBytes) {
+                file.suppressReadahead(from, chunkBytes);
                 assertEquals(chunkBytes, file.loadIntoPageCache(from, chunkBytes));
+            }
             assertTrue(isLoaded(channel, 0, loadedBytes), "the requested range");
             assertFalse(isLoaded(channel, loadedBytes, chunkBytes / 4), "the range after it");
         }
@@ -64,6 +66,7 @@ class LocalDiskTest {
                 var channel = FileChannel.open(path)) {
             assumeFalse(isLoaded(channel, 0, 1 << 20), "this file system is in memory only");
             assertFalse(file.isInPageCache(0, 1 << 20));
+            file.suppressReadahead(256 << 10, 256 << 10);
             file.loadIntoPageCache(256 << 10, 256 << 10);
             assumeTrue(file.isInPageCache(256 << 10, 256 << 10), "this system does not tell");
             assertTrue(file.isInPageCache((256 << 10) + 1, 5000));

@@ -256,13 +256,15 @@ public final class ColdLookup {
     }
 
     /// Reads in chunks. Reads from the disk use the smallest chunk size and wait for a commit in progress before
-    /// each further chunk. While the data turns out to be cached, the chunks grow.
+    /// each further chunk. While the data turns out to be cached, the chunks grow. The system may read ahead only
+    /// if there are no commits that this would delay.
     private long readInChunks(DiskFile diskFile, int fromBytes, int lengthBytes, long startNs) throws IOException {
         long nowNs = startNs;
         int readBytes = 0;
         int chunk = CommitPriority.CHUNK_BYTES;
         while (readBytes < lengthBytes) {
             chunk = Math.min(chunk, lengthBytes - readBytes);
+            if (!logDir.commitPriority().isIdle(nowNs)) diskFile.suppressReadahead(fromBytes + readBytes, chunk);
             if (diskFile.loadIntoPageCache(fromBytes + readBytes, chunk) < chunk) {
                 throw new EOFException("%s ends before position %d".formatted(segment, fromBytes + lengthBytes));
             }

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
@@ -154,6 +155,37 @@ class ColdReadTest {
         };
         int lookups = lookupsOfASequentialReader(filled());
         assertTrue(lookups > 20, lookups + " lookups were waited for");
+    }
+
+    @Test
+    void theSystemReadsAheadOnlyWhileThereAreNoCommits() throws IOException {
+        var withoutReadahead = new ArrayList<Long>();
+        rig.seenDisk = new ForwardingDisk(rig.disk) {
+            @Override
+            public DiskFile openToRead(Path file) throws IOException {
+                return new ForwardingFile(super.openToRead(file)) {
+                    @Override
+                    public void suppressReadahead(long positionBytes, long lengthBytes) {
+                        withoutReadahead.add(positionBytes);
+                    }
+                };
+            }
+        };
+        var log = filled();
+        rig.clock.advance(1000);
+        log.reader()
+                .readBlocking(300, ALL, 1000, true)
+                .orElseThrow()
+                .fileSlice()
+                .release();
+        assertEquals(List.of(), withoutReadahead);
+
+        log.append(LogFixture.batch(1, 100, BATCHES), 1);
+        log.write();
+        rig.work.runCommitsAndSyncs();
+        rig.clock.advance(999);
+        log.reader().readBlocking(0, ALL, 1000, true).orElseThrow().fileSlice().release();
+        assertEquals(List.of(0L), withoutReadahead);
     }
 
     /// How often a reader of the whole log had to wait for a lookup.

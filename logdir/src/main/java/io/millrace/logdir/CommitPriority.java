@@ -3,6 +3,7 @@ package io.millrace.logdir;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,11 +22,17 @@ public final class CommitPriority {
     /// The longest wait for one commit. When a commit takes longer, other I/O is keeping the disk busy.
     private static final long MAX_WAIT_MS = 100;
 
+    /// Without a commit for this long, the next one is not expected soon.
+    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(CommitPriority.class);
 
     private final Phaser commits = new Phaser(1);
     private final long maxWaitMs;
     private volatile boolean isCommitting;
+
+    /// When the last commit started; null before the first one.
+    private volatile @Nullable Long lastStartNs;
 
     public CommitPriority() {
         this(MAX_WAIT_MS);
@@ -36,7 +43,8 @@ public final class CommitPriority {
     }
 
     /// Call this on the commit thread before a commit.
-    void onCommitStart() {
+    void onCommitStart(long nowNs) {
+        lastStartNs = nowNs;
         isCommitting = true;
     }
 
@@ -44,6 +52,12 @@ public final class CommitPriority {
     void onCommitEnd() {
         isCommitting = false;
         commits.arrive();
+    }
+
+    /// Whether there are no commits to give way to: none is in progress, and none has started in the last second.
+    public boolean isIdle(long nowNs) {
+        var startNs = lastStartNs;
+        return !isCommitting && (startNs == null || nowNs - startNs >= IDLE_NS);
     }
 
     /// Waits until the commit in progress has ended; returns at once when there is none. Must not be called on

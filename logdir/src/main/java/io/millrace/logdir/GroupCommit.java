@@ -143,7 +143,7 @@ public final class GroupCommit {
         synchronized (wal) {
             var batches = takePending();
             long startNs = logDir.clock().monotonicNs();
-            logDir.commitPriority().onCommitStart();
+            logDir.commitPriority().onCommitStart(startNs);
             try {
                 if (logDir.health().failure() != null) return List.of();
                 commit(batches);

@@ -1,5 +1,6 @@
 package io.millrace.logdir;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -16,14 +17,14 @@ final class CommitPriorityTest {
     @Test
     void doesNotWaitWithoutACommit() {
         priority.awaitCommit();
-        priority.onCommitStart();
+        priority.onCommitStart(0);
         priority.onCommitEnd();
         priority.awaitCommit();
     }
 
     @Test
     void waitsForTheCommitInProgress() throws Exception {
-        priority.onCommitStart();
+        priority.onCommitStart(0);
         var waiting = Thread.ofPlatform().start(priority::awaitCommit);
         awaitBlocked(waiting);
         priority.onCommitEnd();
@@ -32,19 +33,28 @@ final class CommitPriorityTest {
 
     @Test
     void doesNotWaitForTheNextCommit() throws Exception {
-        priority.onCommitStart();
+        priority.onCommitStart(0);
         var waiting = Thread.ofPlatform().start(priority::awaitCommit);
         awaitBlocked(waiting);
         priority.onCommitEnd();
-        priority.onCommitStart();
+        priority.onCommitStart(0);
         assertTrue(waiting.join(Duration.ofSeconds(10)), "waits for the second commit");
     }
 
     @Test
     void stopsWaitingForAHangingCommit() {
         var impatient = new CommitPriority(1);
-        impatient.onCommitStart();
+        impatient.onCommitStart(0);
         impatient.awaitCommit();
+    }
+
+    @Test
+    void isNotIdleDuringALongCommit() {
+        long laterNs = Duration.ofMinutes(1).toNanos();
+        priority.onCommitStart(0);
+        assertFalse(priority.isIdle(laterNs));
+        priority.onCommitEnd();
+        assertTrue(priority.isIdle(laterNs));
     }
 
     private static void awaitBlocked(Thread thread) {
