@@ -50,7 +50,7 @@ public final class FileIoThreads implements FileIoExecutor {
     private final ThreadPoolExecutor parallelPool;
     private final long commitDelayNs;
 
-    /// Counted down when the last delayed commit need not wait any longer.
+    /// Counted down when the last delayed commit need not wait any longer. Any thread may set it.
     private volatile CountDownLatch commitDelayEnd = new CountDownLatch(0);
 
     private volatile boolean isClosed;

@@ -1,6 +1,7 @@
 package io.millrace.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,7 +38,7 @@ class FileIoThreadsTest {
         var hasRun = new CountDownLatch(1);
         try (var threads = new FileIoThreads(1, TimeUnit.SECONDS.toNanos(30))) {
             threads.runOnCommitThreadSoon(hasRun::countDown);
-            assertEquals(1, hasRun.getCount());
+            assertFalse(hasRun.await(50, TimeUnit.MILLISECONDS), "the commit did not wait");
             threads.endCommitDelay();
             assertTrue(hasRun.await(10, TimeUnit.SECONDS), "the commit still waits");
         }

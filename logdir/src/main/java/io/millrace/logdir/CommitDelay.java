@@ -2,11 +2,10 @@ package io.millrace.logdir;
 
 /// Decides whether a commit waits for more appends, which saves syncs and CPU time (decisions/0014).
 ///
-/// If commits follow each other closely, the next one is expected to have as many logs as the last. It is delayed until
-/// it has them, for a fraction of a millisecond at most. After a pause nothing is expected. So neither a single writer
-/// nor the steps of a transaction wait.
+/// If commits follow each other closely, the next one is expected to have as many logs as the last. It is
+/// delayed until it has them, for a fraction of a millisecond at most. After a pause nothing is expected.
 ///
-/// Not thread-safe.
+/// Guarded by `pendingLock` of [GroupCommit].
 final class CommitDelay {
 
     /// A longer time without appends is a pause.

@@ -109,12 +109,14 @@ public final class GroupCommit {
 
     /// Schedules a commit, at once or after a [CommitDelay].
     private void startCommit() {
-        boolean isWorthWaiting;
         synchronized (pendingLock) {
-            isWorthWaiting = delay.tryBegin(pendingLogs.size(), logDir.clock().monotonicNs());
+            if (delay.tryBegin(pendingLogs.size(), logDir.clock().monotonicNs())) {
+                // with the lock: an append must not end the delay before it has begun
+                logDir.fileIoExecutor().runOnCommitThreadSoon(this::runCommit);
+                return;
+            }
         }
-        if (isWorthWaiting) logDir.fileIoExecutor().runOnCommitThreadSoon(this::runCommit);
-        else logDir.fileIoExecutor().runOnCommitThread(this::runCommit);
+        logDir.fileIoExecutor().runOnCommitThread(this::runCommit);
     }
 
     private void runCommit() {
