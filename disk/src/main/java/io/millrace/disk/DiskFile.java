@@ -30,8 +30,8 @@ public interface DiskFile extends Closeable {
     /// Returns the number of bytes, which may be 0, also at the end of the file.
     long transferTo(long positionBytes, long maxBytes, WritableByteChannel to) throws IOException;
 
-    /// Tells the system that exactly this range is read next, so that it does not read ahead of it. That is slower
-    /// and takes more CPU time, but keeps the disk free for others.
+    /// Starts to load exactly this range, so that reading it next does not make the system read ahead. That is
+    /// slower and takes more CPU time, but keeps the disk free for others. Readahead that has begun continues.
     default void suppressReadahead(long positionBytes, long lengthBytes) {}
 
     /// Reads this range into the page cache, up to the end of the file. Returns the number of bytes read.

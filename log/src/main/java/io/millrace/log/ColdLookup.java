@@ -256,15 +256,14 @@ public final class ColdLookup {
     }
 
     /// Reads in chunks. Reads from the disk use the smallest chunk size and wait for a commit in progress before
-    /// each further chunk. While the data turns out to be cached, the chunks grow. The system may read ahead only
-    /// if there are no commits that this would delay.
+    /// each further chunk. While the data turns out to be cached, the chunks grow.
     private long readInChunks(DiskFile diskFile, int fromBytes, int lengthBytes, long startNs) throws IOException {
         long nowNs = startNs;
         int readBytes = 0;
         int chunk = CommitPriority.CHUNK_BYTES;
         while (readBytes < lengthBytes) {
             chunk = Math.min(chunk, lengthBytes - readBytes);
-            if (!logDir.commitPriority().isIdle(nowNs)) diskFile.suppressReadahead(fromBytes + readBytes, chunk);
+            if (!mayReadAhead(fromBytes, nowNs)) diskFile.suppressReadahead(fromBytes + readBytes, chunk);
             if (diskFile.loadIntoPageCache(fromBytes + readBytes, chunk) < chunk) {
                 throw new EOFException("%s ends before position %d".formatted(segment, fromBytes + lengthBytes));
             }
@@ -277,6 +276,13 @@ public final class ColdLookup {
             nowNs = logDir.clock().monotonicNs();
         }
         return nowNs;
+    }
+
+    /// Readahead is faster, but it would delay commits. It could also bring back bytes that were evicted a moment
+    /// ago, and which would then not be verified.
+    private boolean mayReadAhead(int fromBytes, long nowNs) {
+        return logDir.commitPriority().isIdle(nowNs)
+                && !segment.unevictedBytes().containsAnyFrom(fromBytes);
     }
 
     Segment segment() {

@@ -99,7 +99,7 @@ public final class LogDirectory implements AutoCloseable {
                 health,
                 stallDetector,
                 openFiles,
-                new CommitPriority(),
+                new CommitPriority(dependencies.clock().monotonicNs()),
                 metrics);
         this.cleaner = new LogCleaner(context, dependencies.metrics());
         this.scrubber = new LogScrubber(context, dependencies.metrics(), cleaner);

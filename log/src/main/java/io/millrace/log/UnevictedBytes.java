@@ -125,6 +125,11 @@ final class UnevictedBytes {
         return knownEnd >= toBytes;
     }
 
+    /// Whether any byte from this position on is known.
+    synchronized boolean containsAnyFrom(int fromBytes) {
+        return ranges.stream().anyMatch(range -> range.toBytes() > fromBytes);
+    }
+
     /// Makes lookups verify a range again.
     synchronized void forget(int fromBytes, int toBytes) {
         var remaining = new ArrayList<Range>(2 * ranges.size());

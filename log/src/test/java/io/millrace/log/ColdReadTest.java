@@ -13,6 +13,7 @@ import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -159,33 +160,64 @@ class ColdReadTest {
 
     @Test
     void theSystemReadsAheadOnlyWhileThereAreNoCommits() throws IOException {
-        var withoutReadahead = new ArrayList<Long>();
+        var withoutReadahead = recordSuppressedReadahead();
+        var log = filled();
+        rig.clock.advance(Duration.ofHours(1).toMillis());
+        readAndRelease(log, 0);
+        assertEquals(List.of(), withoutReadahead);
+
+        rig.clock.advance(Duration.ofHours(1).toMillis());
+        log.append(LogFixture.batch(1, 100, BATCHES), 1);
+        log.write();
+        rig.work.runCommitsAndSyncs();
+        rig.clock.advance(999);
+        readAndRelease(log, 0);
+        assertEquals(List.of(0L), withoutReadahead);
+    }
+
+    /// They could be evicted and read ahead between two lookups, and would then be sent without verification.
+    @Test
+    void theSystemDoesNotReadAheadIntoBytesThatCountAsVerified() throws IOException {
+        var withoutReadahead = recordSuppressedReadahead();
+        var log = filledWithMore();
+        log.roll();
+        rig.work.runCommitsAndSyncs();
+        rig.clock.advance(Duration.ofHours(1).toMillis());
+        readAndRelease(log, BATCHES / 2);
+
+        readAndRelease(log, 0);
+        assertEquals(List.of(0L), withoutReadahead);
+    }
+
+    /// The positions of the reads without readahead, from now on. Only the first 5,000 bytes of a segment
+    /// are missing in the page cache.
+    private List<Long> recordSuppressedReadahead() {
+        var positions = new ArrayList<Long>();
         rig.seenDisk = new ForwardingDisk(rig.disk) {
             @Override
             public DiskFile openToRead(Path file) throws IOException {
                 return new ForwardingFile(super.openToRead(file)) {
                     @Override
+                    public boolean isInPageCache(long positionBytes, long lengthBytes) {
+                        return positionBytes > 5_000;
+                    }
+
+                    @Override
                     public void suppressReadahead(long positionBytes, long lengthBytes) {
-                        withoutReadahead.add(positionBytes);
+                        positions.add(positionBytes);
                     }
                 };
             }
         };
-        var log = filled();
-        rig.clock.advance(1000);
+        return positions;
+    }
+
+    private static void readAndRelease(Log log, long offset) throws IOException {
         log.reader()
-                .readBlocking(300, ALL, 1000, true)
+                .readBlocking(offset, ALL, 1000, true)
                 .orElseThrow()
                 .fileSlice()
                 .release();
-        assertEquals(List.of(), withoutReadahead);
-
-        log.append(LogFixture.batch(1, 100, BATCHES), 1);
-        log.write();
-        rig.work.runCommitsAndSyncs();
-        rig.clock.advance(999);
-        log.reader().readBlocking(0, ALL, 1000, true).orElseThrow().fileSlice().release();
-        assertEquals(List.of(0L), withoutReadahead);
     }
 
     /// How often a reader of the whole log had to wait for a lookup.

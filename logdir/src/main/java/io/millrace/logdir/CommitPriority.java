@@ -3,7 +3,6 @@ package io.millrace.logdir;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Background I/O runs in chunks of [#CHUNK_BYTES] or so. Before each chunk it waits for the commit in
 /// progress, if there is one, but not for the next. So a commit is delayed by one chunk per task at most, and
-/// no task starves.
+/// no task starves. The exception is readahead of the system that began while there were no commits.
 public final class CommitPriority {
 
     /// How much background I/O may read or write before it calls [#awaitCommit] again: a quarter of a millisecond
@@ -31,14 +30,15 @@ public final class CommitPriority {
     private final long maxWaitMs;
     private volatile boolean isCommitting;
 
-    /// When the last commit started; null before the first one.
-    private volatile @Nullable Long lastStartNs;
+    /// When the last commit started, or the log directory was opened. Written by the commit thread.
+    private volatile long lastStartNs;
 
-    public CommitPriority() {
-        this(MAX_WAIT_MS);
+    public CommitPriority(long nowNs) {
+        this(nowNs, MAX_WAIT_MS);
     }
 
-    CommitPriority(long maxWaitMs) {
+    CommitPriority(long nowNs, long maxWaitMs) {
+        this.lastStartNs = nowNs;
         this.maxWaitMs = maxWaitMs;
     }
 
@@ -56,8 +56,7 @@ public final class CommitPriority {
 
     /// Whether there are no commits to give way to: none is in progress, and none has started in the last second.
     public boolean isIdle(long nowNs) {
-        var startNs = lastStartNs;
-        return !isCommitting && (startNs == null || nowNs - startNs >= IDLE_NS);
+        return !isCommitting && nowNs - lastStartNs >= IDLE_NS;
     }
 
     /// Waits until the commit in progress has ended; returns at once when there is none. Must not be called on

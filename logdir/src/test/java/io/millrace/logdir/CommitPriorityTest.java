@@ -12,7 +12,7 @@ final class CommitPriorityTest {
 
     private static final long AN_HOUR_MS = 3_600_000;
 
-    private final CommitPriority priority = new CommitPriority(AN_HOUR_MS);
+    private final CommitPriority priority = new CommitPriority(0, AN_HOUR_MS);
 
     @Test
     void doesNotWaitWithoutACommit() {
@@ -43,7 +43,7 @@ final class CommitPriorityTest {
 
     @Test
     void stopsWaitingForAHangingCommit() {
-        var impatient = new CommitPriority(1);
+        var impatient = new CommitPriority(0, 1);
         impatient.onCommitStart(0);
         impatient.awaitCommit();
     }
