@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /// Reads of records that are not in the page cache: the loop creates a lookup, another thread runs it, and the
@@ -142,18 +143,13 @@ class ColdReadTest {
     /// Such lookups would delay other requests to the disk.
     @Test
     void bytesOnTheDiskAreNotPrefetched() throws IOException {
-        rig.seenDisk = new ForwardingDisk(rig.disk) {
+        wrapOpenedFiles(file -> new ForwardingDisk.ForwardingFile(file) {
             @Override
-            public DiskFile openToRead(Path file) throws IOException {
-                return new ForwardingFile(super.openToRead(file)) {
-                    @Override
-                    public long loadIntoPageCache(long positionBytes, long lengthBytes) throws IOException {
-                        rig.clock.advance(1);
-                        return super.loadIntoPageCache(positionBytes, lengthBytes);
-                    }
-                };
+            public long loadIntoPageCache(long positionBytes, long lengthBytes) throws IOException {
+                rig.clock.advance(1);
+                return super.loadIntoPageCache(positionBytes, lengthBytes);
             }
-        };
+        });
         int lookups = lookupsOfASequentialReader(filled());
         assertTrue(lookups > 20, lookups + " lookups were waited for");
     }
@@ -193,23 +189,28 @@ class ColdReadTest {
     /// are missing in the page cache.
     private List<Long> recordSuppressedReadahead() {
         var positions = new ArrayList<Long>();
+        wrapOpenedFiles(file -> new ForwardingDisk.ForwardingFile(file) {
+            @Override
+            public boolean isInPageCache(long positionBytes, long lengthBytes) {
+                return positionBytes > 5_000;
+            }
+
+            @Override
+            public void suppressReadahead(long positionBytes, long lengthBytes) {
+                positions.add(positionBytes);
+            }
+        });
+        return positions;
+    }
+
+    /// Wraps the files that logs open for reading.
+    private void wrapOpenedFiles(UnaryOperator<DiskFile> wrapper) {
         rig.seenDisk = new ForwardingDisk(rig.disk) {
             @Override
             public DiskFile openToRead(Path file) throws IOException {
-                return new ForwardingFile(super.openToRead(file)) {
-                    @Override
-                    public boolean isInPageCache(long positionBytes, long lengthBytes) {
-                        return positionBytes > 5_000;
-                    }
-
-                    @Override
-                    public void suppressReadahead(long positionBytes, long lengthBytes) {
-                        positions.add(positionBytes);
-                    }
-                };
+                return wrapper.apply(super.openToRead(file));
             }
         };
-        return positions;
     }
 
     private static void readAndRelease(Log log, long offset) throws IOException {
@@ -249,22 +250,17 @@ class ColdReadTest {
     @Test
     void aCachedBeginningDoesNotMeanThatTheRestIsCached() throws IOException {
         var touched = new ArrayList<Long>();
-        rig.seenDisk = new ForwardingDisk(rig.disk) {
+        wrapOpenedFiles(file -> new ForwardingDisk.ForwardingFile(file) {
             @Override
-            public DiskFile openToRead(Path file) throws IOException {
-                return new ForwardingFile(super.openToRead(file)) {
-                    @Override
-                    public long loadIntoPageCache(long positionBytes, long lengthBytes) throws IOException {
-                        touched.add(positionBytes);
-                        return super.loadIntoPageCache(positionBytes, lengthBytes);
-                    }
-                };
+            public long loadIntoPageCache(long positionBytes, long lengthBytes) throws IOException {
+                touched.add(positionBytes);
+                return super.loadIntoPageCache(positionBytes, lengthBytes);
             }
-        };
+        });
         var log = filled();
-        log.reader().readBlocking(0, ALL, 1000, true).orElseThrow().fileSlice().release();
+        readAndRelease(log, 0);
         touched.clear();
-        log.reader().readBlocking(60, ALL, 1000, true).orElseThrow().fileSlice().release();
+        readAndRelease(log, 60);
         assertTrue(touched.stream().anyMatch(position -> position > 5_000), touched::toString);
     }
 
@@ -306,17 +302,12 @@ class ColdReadTest {
 
     /// Makes `isCached` decide whether files are in the page cache.
     private void simulatePageCache(AtomicBoolean isCached) {
-        rig.seenDisk = new ForwardingDisk(rig.disk) {
+        wrapOpenedFiles(file -> new ForwardingDisk.ForwardingFile(file) {
             @Override
-            public DiskFile openToRead(Path file) throws IOException {
-                return new ForwardingFile(super.openToRead(file)) {
-                    @Override
-                    public boolean isInPageCache(long positionBytes, long lengthBytes) {
-                        return isCached.get();
-                    }
-                };
+            public boolean isInPageCache(long positionBytes, long lengthBytes) {
+                return isCached.get();
             }
-        };
+        });
     }
 
     /// The monitor of the lag looks up times, and consumers that read the same records again cause verifications.
