@@ -5,6 +5,7 @@
 //   reserve   fdatasync of each file, whose blocks are reserved (fallocate with FALLOC_FL_KEEP_SIZE)
 //   prealloc  fdatasync of each file, whose blocks were written before
 //   aio       like append, but the kernel syncs the files in parallel (io_submit with IOCB_CMD_FDSYNC)
+//   aio-reserve  like aio, with reserved blocks
 //   dsync     the writes themselves wait until they are durable (pwritev2 with RWF_DSYNC)
 //   wal       copies the bytes to one preallocated file, and syncs that
 //   direct    like wal, but with O_DIRECT
@@ -118,7 +119,7 @@ int main(int argc, char **argv) {
         snprintf(path, sizeof path, "%s/file%d", dir, i);
         if ((fd[i] = open(path, O_CREAT | O_TRUNC | O_RDWR, 0600)) < 0) die(path);
         if (!strcmp(way, "prealloc")) fill(fd[i], bytes * rounds);
-        if (!strcmp(way, "reserve") && fallocate(fd[i], FALLOC_FL_KEEP_SIZE, 0, bytes * rounds)) die("fallocate");
+        if (strstr(way, "reserve") && fallocate(fd[i], FALLOC_FL_KEEP_SIZE, 0, bytes * rounds)) die("fallocate");
     }
     if (isWal) {
         snprintf(path, sizeof path, "%s/wal", dir);
@@ -165,7 +166,7 @@ int main(int argc, char **argv) {
             if (fdatasync(wal)) die("sync");
         } else if (!strcmp(way, "syncfs")) {
             if (syncfs(fd[0])) die("syncfs");
-        } else if (!strcmp(way, "aio")) syncWithAio();
+        } else if (!strncmp(way, "aio", 3)) syncWithAio();
         else syncInParallel();
         took[r] = now() - t;
     }

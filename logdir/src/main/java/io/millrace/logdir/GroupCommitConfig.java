@@ -16,6 +16,9 @@ public record GroupCommitConfig(int directBytes, int directCommitBytes, int fram
 
     private static final long MIN_BYTES_PER_SYNC = 2L << 20;
 
+    /// A commit that also writes so many zeros takes half a millisecond longer.
+    private static final int MAX_PREALLOCATION_BYTES = 256 << 10;
+
     public GroupCommitConfig {
         int maxDataBytes = Math.max(directBytes, directCommitBytes);
         boolean fits = directBytes > 0 && frameBytes % WalFrame.BLOCK_BYTES == 0 && fileBytes >= frameBytes;
@@ -38,6 +41,11 @@ public record GroupCommitConfig(int directBytes, int directCommitBytes, int fram
         return maxFileBytes >= fileBytes
                 ? this
                 : new GroupCommitConfig(directBytes, directCommitBytes, frameBytes, maxFileBytes, maxFiles);
+    }
+
+    /// By how many zeros a file of the write-ahead log is extended at a time.
+    int preallocationBytes() {
+        return (int) Math.min(MAX_PREALLOCATION_BYTES, fileBytes / 2);
     }
 
     /// Whether to reclaim `fullFiles` files that hold appends to `logs` partitions. Reclaiming syncs the

@@ -2,26 +2,38 @@ package io.millrace.logdir;
 
 import io.millrace.disk.Disk;
 import io.millrace.disk.DiskFile;
+import io.millrace.disk.TransientDiskException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The write-ahead log of a log directory: a few files (`write-ahead.0`, `write-ahead.1`, ...) into which
 /// small appends to many partitions are copied, so that one sync makes all of them durable.
 ///
 /// Invariants:
 /// 1. Every frame from `oldestFrame` on is in the files; earlier ones may be overwritten.
-/// 2. A file is reused from its start, and only when all of its frames have been released. So most writes go
-///    to blocks that are already allocated, and a sync does not have to write metadata of the file system.
-/// 3. After any failure, the entries that were not written are discarded. So the next frame has only whole entries.
+/// 2. A file is reused from its start, and only when all of its frames have been released. Until it has its full
+///    size, it is extended with zeros ahead of small frames. So most writes go to blocks that are already
+///    allocated, and a sync does not have to write metadata of the file system, which would double its time.
+/// 3. After any failure, the entries that were not written are discarded. So the next frame has only whole
+/// entries.
 ///
 /// Not thread-safe.
 public final class WriteAheadLog {
 
     public static final String FILE_PREFIX = "write-ahead.";
+
+    /// Zeros are written only for at least so many frames like the last one. For fewer, writing them takes longer
+    /// than it saves.
+    private static final int MIN_PREALLOCATED_FRAMES = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
 
     /// One file, and the number of its last frame.
     private static final class WalFile {
@@ -29,8 +41,12 @@ public final class WriteAheadLog {
         long endBytes;
         long lastFrame;
 
-        WalFile(DiskFile file) {
+        /// Nothing from here on is a frame, not even a released one.
+        long allocatedBytes;
+
+        WalFile(DiskFile file, long allocatedBytes) {
             this.file = file;
+            this.allocatedBytes = allocatedBytes;
         }
     }
 
@@ -38,6 +54,7 @@ public final class WriteAheadLog {
     private final Path dir;
     private final GroupCommitConfig config;
     private final WalFrame frame;
+    private final ByteBuffer zeros;
     private final ArrayDeque<WalFile> freeFiles = new ArrayDeque<>();
     private final ArrayDeque<WalFile> fullFiles = new ArrayDeque<>();
     private final List<WalFile> unsyncedFiles = new ArrayList<>();
@@ -58,10 +75,14 @@ public final class WriteAheadLog {
         this.dir = dir;
         this.config = config;
         this.frame = new WalFrame(salt, config.frameBytes());
+        this.zeros = ByteBuffer.allocateDirect(config.preallocationBytes());
         this.nextFrame = firstFrame;
         this.syncedFrame = firstFrame - 1;
         this.oldestFrame = firstFrame;
-        for (var path : existingFiles) freeFiles.add(new WalFile(disk.openToAppend(path)));
+        for (var path : existingFiles) {
+            long sizeBytes = disk.sizeBytes(path);
+            freeFiles.add(new WalFile(disk.openToAppend(path), sizeBytes));
+        }
         this.fileCount = existingFiles.size();
         this.currentFile = freeFiles.isEmpty() ? createFile() : freeFiles.poll();
         if (!existingFiles.isEmpty()) reset();
@@ -85,7 +106,7 @@ public final class WriteAheadLog {
             throw e;
         }
         fileCount++;
-        return new WalFile(file);
+        return new WalFile(file, 0);
     }
 
     /// The number of the frame for the next entry. If the entry does not fit, it goes into a later frame.
@@ -133,7 +154,8 @@ public final class WriteAheadLog {
         syncedFrame = nextFrame - 1;
     }
 
-    /// Writes the current frame. If only a part of it is written, that is invalid, and the next frame overwrites it.
+    /// Writes the current frame. If only a part of it is written, that is invalid, and the next frame overwrites
+    /// it.
     private void flush() throws IOException {
         try {
             var bytes = frame.complete(nextFrame, syncedFrame, oldestFrame);
@@ -144,8 +166,22 @@ public final class WriteAheadLog {
             currentFile.lastFrame = nextFrame;
             if (!unsyncedFiles.contains(currentFile)) unsyncedFiles.add(currentFile);
             nextFrame++;
+            if (currentFile.endBytes > currentFile.allocatedBytes) preallocate(size);
         } finally {
             frame.clear();
+        }
+    }
+
+    /// Extends the current file with zeros, after a frame of `frameBytes` has made it grow.
+    private void preallocate(int frameBytes) throws IOException {
+        currentFile.allocatedBytes = currentFile.endBytes;
+        int bytes = (int) Math.min(config.preallocationBytes(), config.fileBytes() - currentFile.endBytes);
+        if (bytes / frameBytes < MIN_PREALLOCATED_FRAMES) return;
+        try {
+            currentFile.file.write(zeros.slice(0, bytes), currentFile.endBytes);
+            currentFile.allocatedBytes += bytes;
+        } catch (TransientDiskException e) {
+            LOG.debug("{}: the write-ahead log is not preallocated; it grows with each frame", dir, e);
         }
     }
 
