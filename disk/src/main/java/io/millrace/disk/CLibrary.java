@@ -16,7 +16,9 @@ import org.slf4j.LoggerFactory;
 final class CLibrary {
 
     private static final Logger LOG = LoggerFactory.getLogger(CLibrary.class);
-    private static final int READ_ONLY_CLOSE_ON_EXEC = 0x80000;
+    private static final int READ_ONLY = 0;
+    private static final int WRITE_ONLY = 1;
+    private static final int CLOSE_ON_EXEC = 0x80000;
 
     /// Null where the C library cannot be called, or is not that of 64-bit Linux.
     static final @Nullable CLibrary INSTANCE = createOrNull();
@@ -51,8 +53,17 @@ final class CLibrary {
 
     /// Opens a file for reading. Returns its descriptor, which has to be closed; negative when that failed.
     int open(Path file) {
+        return open(file, READ_ONLY);
+    }
+
+    /// The same for writing.
+    int openToWrite(Path file) {
+        return open(file, WRITE_ONLY);
+    }
+
+    private int open(Path file, int accessMode) {
         try (var arena = Arena.ofConfined()) {
-            return (int) open.invokeExact(arena.allocateFrom(file.toString()), READ_ONLY_CLOSE_ON_EXEC);
+            return (int) open.invokeExact(arena.allocateFrom(file.toString()), accessMode | CLOSE_ON_EXEC);
         } catch (Throwable e) {
             throw failedCall(e);
         }

@@ -48,8 +48,14 @@ public interface Disk {
     /// Deletes a file or an empty directory; does nothing when it does not exist.
     void delete(Path path) throws IOException;
 
-    /// Makes all writes to these files durable, like [DiskFile#sync], and several files at the same time if the system
-    /// can do that. Skips files that do not exist.
+    /// Like [#delete], but the space of a large file may become free only over the next seconds. Freeing it at
+    /// once can delay the syncs of other files for a long time.
+    default void deleteGradually(Path file) throws IOException {
+        delete(file);
+    }
+
+    /// Makes all writes to these files durable, like [DiskFile#sync], and several files at the same time if the
+    /// system can do that. Skips files that do not exist.
     default void syncFiles(List<Path> files) throws IOException {
         for (var path : files) {
             try (var file = openToRead(path)) {

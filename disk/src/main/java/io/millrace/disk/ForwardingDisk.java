@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /// A [Disk] that delegates to another one: the base class of disks that change some operations.
 ///
-/// [#syncFiles] opens each file with [#openToRead], so that a subclass that changes the files need not override it. To
-/// have them synced at the same time, a subclass passes the call on to [#delegate].
+/// [#syncFiles] opens each file with [#openToRead], so that a subclass that changes the files need not override
+/// it. To have them synced at the same time, a subclass passes the call on to [#delegate].
 public abstract class ForwardingDisk implements Disk {
 
     private final Disk disk;
@@ -67,6 +67,11 @@ public abstract class ForwardingDisk implements Disk {
     @Override
     public void delete(Path path) throws IOException {
         disk.delete(path);
+    }
+
+    @Override
+    public void deleteGradually(Path file) throws IOException {
+        disk.deleteGradually(file);
     }
 
     @Override

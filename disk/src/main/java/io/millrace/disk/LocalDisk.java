@@ -10,15 +10,19 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +58,9 @@ public final class LocalDisk implements Disk {
     /// `/dev/null`, or null. Transferring a file to it loads the file into the page cache, for a quarter of
     /// the cost of reading it into memory.
     private final @Nullable FileChannel nullDevice = openNullDevice();
+
+    /// One for each file system, so that one that does not respond delays no other.
+    private final Map<Object, GradualDeletion> deletionsByDevice = new ConcurrentHashMap<>();
 
     @Override
     public DiskFile openToRead(Path file) throws IOException {
@@ -129,6 +136,23 @@ public final class LocalDisk implements Disk {
     public void delete(Path path) throws IOException {
         try {
             Files.deleteIfExists(path);
+        } catch (IOException e) {
+            throw asTransient(e);
+        }
+    }
+
+    @Override
+    public void deleteGradually(Path file) throws IOException {
+        try {
+            if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && GradualDeletion.isUsefulFor(Files.size(file))) {
+                deletionsByDevice
+                        .computeIfAbsent(device(file), _ -> new GradualDeletion())
+                        .delete(file);
+            } else {
+                Files.deleteIfExists(file);
+            }
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} is deleted already", file, e);
         } catch (IOException e) {
             throw asTransient(e);
         }

@@ -12,8 +12,8 @@
 /// Types by topic:
 ///
 /// - Files: [Disk], [LocalDisk], [DiskFile], [DirectFile], [AtomicTextFile], [CheckpointFile],
-///   [ChecksummedCheckpointFile].
-/// - System calls without a Java API: [CLibrary], [ParallelSync], [LinuxPageCache].
+///   [ChecksummedCheckpointFile], [GradualDeletion].
+/// - System calls without a Java API: [CLibrary], [ParallelSync], [LinuxPageCache], [UnlinkedFile].
 /// - Sending and caching: [PinnedFile], [FileSlice], [OpenFileLimit], [OpenFileCache], [PageCacheResidency].
 /// - Failures and limits: [LogDirHealth], [SyncMonitoringDisk], [BadSectorTolerantFile], [DiskSpace].
 /// - Threads and time: [FileIoExecutor], [FileIoThreads], [UptimeClock].

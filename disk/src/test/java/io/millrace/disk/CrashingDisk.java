@@ -107,6 +107,11 @@ public final class CrashingDisk extends ForwardingDisk {
     }
 
     @Override
+    public void deleteGradually(Path file) throws IOException {
+        delete(file);
+    }
+
+    @Override
     public void delete(Path path) throws IOException {
         onWrite();
         memoryDisk.delete(path);

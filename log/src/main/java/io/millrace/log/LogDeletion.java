@@ -236,11 +236,11 @@ final class LogDeletion {
         if (!logDir.disk().isDirectory(path)) logDir.checkpoints().remove(partition.get());
     }
 
-    /// Removes a directory and the files in it. If the checkpoints may have the partition, they are written in between,
-    /// when there is space.
+    /// Removes a directory and the files in it. If the checkpoints may have the partition, they are written in
+    /// between, when there is space.
     private void deleteDirectory(Path renamed, boolean areCheckpointsWritten) {
         try {
-            for (var file : logDir.disk().list(renamed)) logDir.disk().delete(renamed.resolve(file));
+            for (var file : logDir.disk().list(renamed)) logDir.disk().deleteGradually(renamed.resolve(file));
             if (!areCheckpointsWritten) logDir.checkpoints().write();
             logDir.disk().delete(renamed);
         } catch (TransientDiskException e) {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.disk.ForwardingDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -57,8 +59,8 @@ class RetentionPolicyTest {
         assertEquals(0, rig.log().sizeBytes());
     }
 
-    /// A follower reports its start offset to the leader when that is on the disk, and may have deleted the segment
-    /// as the leader.
+    /// A follower reports its start offset to the leader when that is on the disk, and may have deleted the
+    /// segment as the leader.
     @Test
     void theListenerIsNotifiedWhenTheNewStartOffsetIsOnTheDisk() throws IOException {
         var rig = filled("segment.bytes", "1000", "retention.ms", "20000");
@@ -147,6 +149,34 @@ class RetentionPolicyTest {
         assertEquals(40, rig.log().startOffset());
         assertEquals(41, rig.log().endOffset());
         assertTrue(rig.log().sizeBytes() < 200);
+    }
+
+    /// A file that is still open would be freed at once, by the thread that closes it.
+    @Test
+    void segmentsAreClosedAndThenDeletedGradually() throws IOException {
+        var rig = new LogFixture("segment.bytes", "1000", "retention.bytes", "0");
+        var deleted = new ArrayList<String>();
+        rig.seenDisk = new ForwardingDisk(rig.disk) {
+            @Override
+            public void deleteGradually(Path file) throws IOException {
+                deleted.add(String.valueOf(file.getFileName()));
+                super.deleteGradually(file);
+            }
+        };
+        var log = rig.open();
+        for (int i = 0; i < 20; i++) log.append(LogFixture.batch(1, 100, 1), 1);
+        log.write();
+        rig.work.runEverything();
+        retainAll(rig);
+        rig.work.runDelayed();
+        assertTrue(deleted.contains("00000000000000000000.log.deleted"), deleted::toString);
+
+        var active = String.valueOf(rig.file(log.startOffset(), ".log").getFileName());
+        rig.logDirectory().delete(LogFixture.TOPIC_ID, LogFixture.TOPIC, 0);
+        rig.work.runCommitsAndSyncs();
+        assertEquals(1, rig.disk.openFiles(), "only the write-ahead log");
+        rig.work.runDelayed();
+        assertTrue(deleted.contains(active), deleted::toString);
     }
 
     private static boolean deleteBeforeStart(LogFixture rig) throws IOException {

@@ -1,0 +1,157 @@
+package io.millrace.disk;
+
+import static io.millrace.disk.GradualDeletion.MAX_BACKLOG_STEPS;
+import static io.millrace.disk.GradualDeletion.MAX_FILES;
+import static io.millrace.disk.GradualDeletion.MIN_STEP_BYTES;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class GradualDeletionTest {
+
+    private static final long STEP = MIN_STEP_BYTES;
+
+    @TempDir
+    Path dir;
+
+    private final Queue<Runnable> thread = new ArrayDeque<>();
+
+    /// The bytes of deleted files that were not freed yet, during each pause.
+    private final List<Long> heldInPauses = new ArrayList<>();
+
+    private final GradualDeletion deletion = new GradualDeletion(
+            thread::add,
+            _ -> heldInPauses.add(heldFiles().stream().mapToLong(File::length).sum()));
+
+    @BeforeEach
+    void needsLeases() throws IOException {
+        try (var file = UnlinkedFile.delete(file("probe", 1))) {
+            assumeTrue(file != null, "the system does not tell whether a file is in use");
+        }
+    }
+
+    @Test
+    void theNameIsRemovedAtOnceAndTheSpaceInAlignedSteps() throws IOException {
+        var path = file("segment", 3 * STEP + 5);
+        deletion.delete(path);
+        assertFalse(Files.exists(path));
+        runThread();
+        assertEquals(List.of(3 * STEP, 2 * STEP, STEP, 0L), heldInPauses);
+        assertEquals(List.of(), heldFiles());
+    }
+
+    @Test
+    void aLargeBacklogIsFreedInLargerSteps() throws IOException {
+        long bytes = 3 * STEP * MAX_BACKLOG_STEPS;
+        deletion.delete(file("huge", bytes));
+        runThread();
+        assertEquals(bytes - 3 * STEP, heldInPauses.getFirst());
+
+        heldInPauses.clear();
+        deletion.delete(file("next", 2 * STEP));
+        runThread();
+        assertEquals(List.of(STEP, 0L), heldInPauses);
+    }
+
+    @Test
+    void aFileThatIsOpenStaysWhole() throws IOException {
+        var path = file("segment", 3 * STEP);
+        try (var reader = FileChannel.open(path)) {
+            deletion.delete(path);
+            runThread();
+            assertFalse(Files.exists(path));
+            assertEquals(3 * STEP, reader.size());
+        }
+        assertEquals(List.of(), heldFiles());
+    }
+
+    @Test
+    void aFileWithAnotherNameStaysWhole() throws IOException {
+        var path = file("segment", 3 * STEP);
+        var backup = Files.createLink(dir.resolve("backup"), path);
+        deletion.delete(Files.createSymbolicLink(dir.resolve("link"), path));
+        deletion.delete(path);
+        runThread();
+        assertFalse(Files.exists(path));
+        assertEquals(3 * STEP, Files.size(backup));
+        assertEquals(List.of(), heldFiles());
+    }
+
+    @Test
+    void filesBeyondTheLimitAreFreedAtOnce() throws IOException {
+        for (int round = 0; round < 2; round++) {
+            for (int i = 0; i <= MAX_FILES; i++) deletion.delete(file("segment" + i, 1));
+            assertEquals(List.of(), new LocalDisk().list(dir));
+            assertEquals(MAX_FILES, heldFiles().size());
+            runThread();
+        }
+    }
+
+    @Test
+    void failuresDoNotCountTowardsTheLimit() throws IOException {
+        for (int i = 0; i < MAX_FILES; i++)
+            assertThrows(NoSuchFileException.class, () -> deletion.delete(dir.resolve("missing")));
+        deletion.delete(file("segment", 1));
+        assertEquals(1, heldFiles().size());
+        runThread();
+    }
+
+    @Test
+    void theLocalDiskDeletesEveryKindOfFile() throws IOException {
+        var disk = new LocalDisk();
+        disk.deleteGradually(dir.resolve("missing"));
+        disk.deleteGradually(Files.createDirectory(dir.resolve("empty")));
+        disk.deleteGradually(file("small", 1));
+        disk.deleteGradually(file("large", 5 * STEP));
+        assertEquals(List.of(), disk.list(dir));
+        long deadlineNs = System.nanoTime() + 20_000_000_000L;
+        while (!heldFiles().isEmpty()) assertTrue(System.nanoTime() < deadlineNs, "the space is not freed");
+    }
+
+    /// A sparse file.
+    private Path file(String name, long sizeBytes) throws IOException {
+        var path = dir.resolve(name);
+        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+            file.setLength(sizeBytes);
+        }
+        return path;
+    }
+
+    private void runThread() {
+        while (!thread.isEmpty()) thread.remove().run();
+    }
+
+    /// The descriptors that this process has for files of the test.
+    private List<File> heldFiles() {
+        var held = new ArrayList<File>();
+        for (var descriptor : Objects.requireNonNull(new File("/proc/self/fd").listFiles())) {
+            try {
+                if (Files.readSymbolicLink(descriptor.toPath()).startsWith(dir.toRealPath())) held.add(descriptor);
+            } catch (NoSuchFileException _) {
+                // closed meanwhile, like that of the listing itself
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return held;
+    }
+}
