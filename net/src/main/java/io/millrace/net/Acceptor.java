@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Accepts the connections of one listener on one loop, and assigns them to others in round-robin order.
+/// Accepts the connections of one listener on one loop, and assigns them to others in round-robin order. The
+/// handler may choose another loop when it sees the first frame ([FrameHandler#chooseLoop]).
 ///
-/// Connections above the limits are closed at once, unless one of a client that has not logged in can be closed instead
-/// ([UnknownClients]). If accepting fails, for example for lack of file descriptors, it pauses for 100 ms instead
-/// of retrying in a busy loop.
+/// Connections above the limits are closed at once, unless one of a client that has not logged in can be closed
+/// instead ([UnknownClients]). If accepting fails, for example for lack of file descriptors, it pauses for 100 ms
+/// instead of retrying in a busy loop.
 final class Acceptor extends SelectionHandler implements ConnectionOwner {
 
     private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
@@ -180,7 +181,25 @@ final class Acceptor extends SelectionHandler implements ConnectionOwner {
 
     @Override
     public void onFrame(SocketConnection connection, ReceivedFrame frame) {
+        if (connection.isMovable(frame) && moveToChosenLoop(connection, frame)) return;
         connection.addResponse(handler.onFrame(connection, frame));
+    }
+
+    /// Returns false if the connection stays on its loop.
+    private boolean moveToChosenLoop(SocketConnection connection, ReceivedFrame firstFrame) {
+        int current = connection.loop().index();
+        int chosen = handler.chooseLoop(firstFrame.bytes().duplicate(), drivers.size())
+                .orElse(current);
+        if (chosen == current) return false;
+        var driver = drivers.get(chosen);
+        var socket = connection.detachSocket();
+        driver.loop().execute(() -> {
+            var moved = driver.addAccepted(
+                    connection.id(), socket, this, connection.remoteAddress().getAddress());
+            if (moved == null) firstFrame.release();
+            else moved.onMoved(firstFrame);
+        });
+        return true;
     }
 
     @Override

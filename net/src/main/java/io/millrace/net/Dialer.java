@@ -16,4 +16,9 @@ public interface Dialer {
     /// @throws RejectedExecutionException when the loops are closing
     OutboundConnection dial(
             InetSocketAddress remoteAddress, String purpose, Loop loop, Duration timeout, DialHandler handler);
+
+    /// How many loops of this process serve accepted connections; 0 if that is not known.
+    default int loopCount() {
+        return 0;
+    }
 }

@@ -76,7 +76,8 @@ public final class EventLoopGroup implements Dialer, AutoCloseable {
     }
 
     /// The number of loops, without the control loop.
-    public int count() {
+    @Override
+    public int loopCount() {
         return count;
     }
 

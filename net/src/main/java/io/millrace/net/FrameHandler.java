@@ -1,12 +1,25 @@
 package io.millrace.net;
 
 import io.millrace.model.Promise;
+import java.nio.ByteBuffer;
+import java.util.OptionalInt;
 
 /// Processes the requests that arrive on the connections of a [Listener].
 public interface FrameHandler {
 
     /// A connection was accepted. Called on its loop, before the first [#onFrame].
     default void onOpened(Connection connection) {}
+
+    /// The index of the loop that should serve a connection without TLS; empty if any will do. If it is another
+    /// one than the connection has, the handler sees it closed before its first frame, and opened again there. A
+    /// connection stays where it is if more than its first frame has arrived. Exceptions count like those of
+    /// [#onFrame].
+    ///
+    /// @param firstFrame without its 4-byte size; valid during the call
+    /// @param loopCount  how many loops serve connections
+    default OptionalInt chooseLoop(ByteBuffer firstFrame, int loopCount) {
+        return OptionalInt.empty();
+    }
 
     /// A complete frame was received, here without its 4-byte size. Called on the connection's loop.
     ///

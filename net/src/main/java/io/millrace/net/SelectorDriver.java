@@ -252,11 +252,12 @@ final class SelectorDriver implements EventLoop.IoDriver {
         return connector;
     }
 
-    /// Adds an accepted connection to this loop.
-    void addAccepted(long id, SocketChannel socket, Acceptor acceptor, InetAddress remoteAddress) {
+    /// Adds an accepted connection to this loop. Returns null if its socket was closed instead.
+    @Nullable
+    SocketConnection addAccepted(long id, SocketChannel socket, Acceptor acceptor, InetAddress remoteAddress) {
         if (closing || acceptor.isClosed()) {
             refuse(socket, acceptor, remoteAddress, CloseReason.LISTENER);
-            return;
+            return null;
         }
         try {
             socket.configureBlocking(false);
@@ -265,10 +266,13 @@ final class SelectorDriver implements EventLoop.IoDriver {
             var info = new SocketConnection.ConnectionInfo(
                     id, (InetSocketAddress) socket.getRemoteAddress(), (InetSocketAddress) socket.getLocalAddress());
             var key = socket.register(selector, SelectionKey.OP_READ);
-            acceptor.onAccepted(open(acceptor.openTransport(socket, key, this), key, acceptor, info));
+            var connection = open(acceptor.openTransport(socket, key, this), key, acceptor, info);
+            acceptor.onAccepted(connection);
+            return connection;
         } catch (IOException e) {
             LOG.debug("a connection from {} was closed before its first request", remoteAddress, e);
             refuse(socket, acceptor, remoteAddress, CloseReason.IO);
+            return null;
         }
     }
 
@@ -326,10 +330,14 @@ final class SelectorDriver implements EventLoop.IoDriver {
         sentBytes += bytes;
     }
 
-    /// Removes and counts a connection that closes. Its owner still gets the call of [ConnectionOwner#onClosed].
-    void onConnectionClosing(SocketConnection connection, CloseReason reason) {
+    /// Removes a connection that closes, or whose socket moves to another loop.
+    void remove(SocketConnection connection) {
         connections.remove(connection);
         unknownClients.remove(connection);
+    }
+
+    /// Counts a connection that closes. Its owner still gets the call of [ConnectionOwner#onClosed].
+    void onConnectionClosing(SocketConnection connection, CloseReason reason) {
         shared.metrics().countClosed(reason);
         connection.owner().onClosing(connection);
     }

@@ -4,6 +4,7 @@ import io.millrace.model.Promise;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +55,9 @@ final class SocketConnection extends SelectionHandler implements Connection {
 
     /// Whether this connection is one of the loop's [UnknownClients].
     private boolean isClientUnknown;
+
+    /// Whether the first frame of the socket was received on another loop.
+    private boolean hasMoved;
 
     private boolean waitsForMemory;
     private boolean flushScheduled;
@@ -212,13 +216,8 @@ final class SocketConnection extends SelectionHandler implements Connection {
     /// Closes the connection and releases its memory. Later calls do nothing.
     void close(CloseReason reason, String details) {
         if (closed) return;
-        closed = true;
-        pause.cancel();
-        receiver.close();
-        responses.close();
+        leaveLoop();
         driver.onConnectionClosing(this, reason); // counted before the peer can see it
-        if (clientKey != null) driver.removeFromClient(clientKey);
-        key.cancel();
         try {
             transport.close();
         } catch (IOException e) {
@@ -226,6 +225,37 @@ final class SocketConnection extends SelectionHandler implements Connection {
         }
         ClosingLog.write(driver, this, isOutbound, reason, details);
         driver.loop().execute(() -> owner.onClosed(this, details));
+    }
+
+    private void leaveLoop() {
+        closed = true;
+        pause.cancel();
+        receiver.close();
+        responses.close();
+        driver.remove(this);
+        if (clientKey != null) driver.removeFromClient(clientKey);
+        key.cancel();
+    }
+
+    /// Whether the socket can move to another loop with this frame: nothing else was received on it.
+    boolean isMovable(ReceivedFrame frame) {
+        return receiver.receivedBytes() == Integer.BYTES + frame.bytes().remaining()
+                && transport instanceof Transport.Plain
+                && !hasMoved;
+    }
+
+    /// Ends this connection, but leaves its socket open for another loop.
+    SocketChannel detachSocket() {
+        leaveLoop();
+        driver.loop().execute(() -> owner.onClosed(this, "moved to another event loop"));
+        return (SocketChannel) key.channel();
+    }
+
+    /// Handles the first frame of a socket that another loop has detached.
+    void onMoved(ReceivedFrame firstFrame) {
+        hasMoved = true;
+        if (isClosing()) firstFrame.release();
+        else handleFrame(firstFrame);
     }
 
     @Override

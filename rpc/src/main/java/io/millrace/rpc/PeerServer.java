@@ -9,6 +9,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -61,6 +62,18 @@ public final class PeerServer implements FrameHandler {
     public void onOpened(Connection connection) {
         connection.setMaxFrameBytes(Handshake.MAX_FRAME_BYTES);
         connection.attach(new ServerHandshake(key, connection));
+    }
+
+    @Override
+    public OptionalInt chooseLoop(ByteBuffer firstFrame, int loopCount) {
+        if (RpcHeader.apiKey(firstFrame) != PeerApi.HANDSHAKE.key()) return OptionalInt.empty();
+        try {
+            RpcHeader.readHeader(firstFrame);
+            Handshake.read(firstFrame);
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("the handshake is truncated", e);
+        }
+        return LoopAffinity.chooseLoop(firstFrame, loopCount);
     }
 
     @Override

@@ -161,8 +161,10 @@ final class RpcConnection implements DialHandler {
         deadline = loop.schedule(
                 Handshake.TIMEOUT_NS,
                 () -> close(new Failed(FailureKind.UNREACHABLE, address + " did not complete the handshake in time")));
-        var request = RpcHeader.newRequest(PeerApi.HANDSHAKE, localHandshake.sizeBytes());
+        var affinity = LoopAffinity.encode(loop.index(), factory.dialer().loopCount());
+        var request = RpcHeader.newRequest(PeerApi.HANDSHAKE, localHandshake.sizeBytes() + affinity.remaining());
         localHandshake.write(request);
+        request.put(affinity);
         stage = Stage.HANDSHAKE_SENT;
         send(OutboundFrame.of(request.flip()));
     }

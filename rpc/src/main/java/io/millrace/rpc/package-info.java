@@ -14,7 +14,8 @@
 /// Types by topic:
 ///
 /// - Client: [RpcChannelFactory], [RpcChannel], [RpcConnection], [PendingRequest], [RpcResult], [HostResolver]
-/// - Server: [PeerServer], [PeerHandler], [RpcCaller], [PeerConnection], [PeerAuthenticationListener]
+/// - Server: [PeerServer], [PeerHandler], [RpcCaller], [PeerConnection], [PeerAuthenticationListener],
+///   [LoopAffinity]
 /// - Authentication: [ClusterKey], [PeerIdentity], [Handshake], [ServerHandshake], [RefusalLogLimiter]
 /// - Message formats: [PeerApi], [RpcHeader], [KafkaFrames], [FetchMessages], [DurableOffsetsMessage],
 ///   [UserRequest]

@@ -170,8 +170,8 @@ final class TestNode implements AutoCloseable {
     /// Runs a few iterations of every event loop.
     void runIterations() throws InterruptedException {
         for (int round = 0; round < 4; round++) {
-            var done = new CountDownLatch(loops.count());
-            for (int i = 0; i < loops.count(); i++) {
+            var done = new CountDownLatch(loops.loopCount());
+            for (int i = 0; i < loops.loopCount(); i++) {
                 var loop = loops.get(i);
                 loop.execute(() -> loop.schedule(0, done::countDown));
             }
