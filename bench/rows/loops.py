@@ -2,8 +2,10 @@
 import glob
 import os
 import re
+import statistics
 import subprocess
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 
 from . import load
 from .harness import SCRATCH, suite
@@ -26,6 +28,21 @@ def loops(o, reports):
                         m.update({f"{key}_per_req": (n - before[key]) / m["records"] for key, n in counters(b).items()})
                 with target.row(f"loops_{count}_locks") as m:
                     m.update(lock_waits(b, name, o.seconds))
+    independent(o, reports)
+
+
+def independent(o, reports):
+    """The limit for two loops on this machine: two brokers with one loop each, which share nothing, at the same time."""
+    with running_targets(o, reports[:1] * 2, "num.network.threads=1") as targets, ThreadPoolExecutor() as threads:
+        brokers = [target.broker for target in targets]
+        for b in brokers:
+            load.create(b, {"small": (PARTITIONS, {})})
+            produce(b, "small", o.warmup)
+        for target in in_turn(o, targets[:1]):
+            with target.row("loops_independent") as m:
+                results = list(threads.map(lambda b: produce(b, "small", o.seconds), brokers))
+                m["req_per_s"] = sum(r["req_per_s"] for r in results)
+                m["cpu_s_per_Mreq"] = statistics.mean(r["cpu_s_per_Mreq"] for r in results)
 
 
 def produce(b, name, seconds):

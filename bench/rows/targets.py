@@ -29,7 +29,7 @@ def running_targets(o, reports, settings=""):
         found = []
         for i, report in enumerate(reports):
             os.environ["BENCH_PORT"] = str(PORTS + 10 * i)
-            options = argparse.Namespace(target=o.targets[report.name], name=report.name, quiet_wait=o.quiet_wait)
+            options = argparse.Namespace(target=o.targets[report.name], name=f"{report.name}-{i}", quiet_wait=o.quiet_wait)
             found.append(RunningTarget(stack.enter_context(broker(options)), report))
         yield found
 
