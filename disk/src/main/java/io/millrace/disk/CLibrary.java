@@ -77,6 +77,16 @@ final class CLibrary {
         }
     }
 
+    /// The size of a page of memory.
+    int pageBytes() {
+        try {
+            return (int)
+                    function("getpagesize", FunctionDescriptor.of(JAVA_INT)).invokeExact();
+        } catch (Throwable e) {
+            throw failedCall(e);
+        }
+    }
+
     /// For exceptions of method handles. The functions themselves throw none.
     static IllegalStateException failedCall(Throwable cause) {
         return new IllegalStateException("calling the C library failed unexpectedly", cause);

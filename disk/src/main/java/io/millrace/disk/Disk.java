@@ -48,8 +48,8 @@ public interface Disk {
     /// Deletes a file or an empty directory; does nothing when it does not exist.
     void delete(Path path) throws IOException;
 
-    /// Like [#delete], but the space of a large file may become free only over the next seconds. Freeing it at
-    /// once can delay the syncs of other files for a long time.
+    /// Like [#delete], but the space of a large file is freed in the background, which takes at least twice as
+    /// long. Freeing it at once can delay the syncs of other files for all that time.
     default void deleteGradually(Path file) throws IOException {
         delete(file);
     }

@@ -19,11 +19,14 @@ import java.util.function.LongConsumer;
 /// done. Thread-safe.
 final class GradualDeletion {
 
-    /// Files are truncated at multiples of this size. Linux caches them in aligned pieces of up to 2 MiB, and
-    /// zeroes the rest of a piece that is cut, even if a socket still has to send it.
+    /// Files are truncated at multiples of this size. Linux caches them in aligned pieces, and zeroes the rest of
+    /// a piece that is cut, even if a socket still has to send it. With pages of 4 KiB no piece is larger.
     static final long MIN_STEP_BYTES = 2 << 20;
 
-    /// Steps are so large that this many would free all files that wait. So deleting keeps up with any writer.
+    /// Whether this is Linux with such pages.
+    static final boolean IS_SUPPORTED = CLibrary.INSTANCE != null && CLibrary.INSTANCE.pageBytes() == 4096;
+
+    /// Steps are so large that this many free all files that wait. So deleting keeps up with any writer.
     static final int MAX_BACKLOG_STEPS = 2_000;
 
     /// Each file that waits needs a file descriptor. Further files are freed at once.
@@ -37,6 +40,9 @@ final class GradualDeletion {
     private final LongConsumer pause;
     private final Semaphore places = new Semaphore(MAX_FILES);
     private final AtomicLong backlogBytes = new AtomicLong();
+
+    /// Grows with the backlog, and stays until there is none. Only for the background thread.
+    private long stepBytes = MIN_STEP_BYTES;
 
     GradualDeletion() {
         this(newThread(), LockSupport::parkNanos);
@@ -56,9 +62,9 @@ final class GradualDeletion {
                 0, 1, THREAD_IDLE_TIMEOUT_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
     }
 
-    /// Whether a file of this size would take more than one step.
+    /// Whether a file of this size can be freed in several steps.
     static boolean isUsefulFor(long sizeBytes) {
-        return sizeBytes > MIN_STEP_BYTES;
+        return IS_SUPPORTED && sizeBytes >= 2 * MIN_STEP_BYTES;
     }
 
     /// Deletes a regular file.
@@ -84,16 +90,16 @@ final class GradualDeletion {
             boolean canTruncate = true;
             while (canTruncate && file.sizeBytes() > 0) canTruncate = freeStep(file);
         } finally {
-            backlogBytes.addAndGet(-file.sizeBytes());
+            if (backlogBytes.addAndGet(-file.sizeBytes()) == 0) stepBytes = MIN_STEP_BYTES;
             places.release();
         }
     }
 
     /// The pause is as long as the step, which leaves half of the disk's time to others.
     private boolean freeStep(UnlinkedFile file) {
-        long stepBytes = Math.max(MIN_STEP_BYTES, backlogBytes.get() / MAX_BACKLOG_STEPS);
+        stepBytes = Math.max(stepBytes, backlogBytes.get() / MAX_BACKLOG_STEPS);
         long oldBytes = file.sizeBytes();
-        long newBytes = Math.ceilDiv(Math.max(0, oldBytes - stepBytes), MIN_STEP_BYTES) * MIN_STEP_BYTES;
+        long newBytes = Math.max(0, oldBytes - stepBytes) / MIN_STEP_BYTES * MIN_STEP_BYTES;
         long startNs = System.nanoTime();
         if (!file.truncate(newBytes)) return false;
         backlogBytes.addAndGet(newBytes - oldBytes);

@@ -49,15 +49,7 @@ final class LinuxPageCache {
                 "syscall",
                 FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_INT, ADDRESS, ADDRESS, JAVA_INT),
                 Linker.Option.firstVariadicArg(1));
-        this.pageBytes = pageBytes(library.function("getpagesize", FunctionDescriptor.of(JAVA_INT)));
-    }
-
-    private static int pageBytes(MethodHandle function) {
-        try {
-            return (int) function.invokeExact();
-        } catch (Throwable e) {
-            throw CLibrary.failedCall(e);
-        }
+        this.pageBytes = library.pageBytes();
     }
 
     /// Starts reading `lengthBytes` from `positionBytes` on; does not wait. Does nothing when the file does

@@ -44,9 +44,9 @@ class GradualDeletionTest {
 
     @BeforeEach
     void needsLeases() throws IOException {
-        try (var file = UnlinkedFile.delete(file("probe", 1))) {
-            assumeTrue(file != null, "the system does not tell whether a file is in use");
-        }
+        assumeTrue(GradualDeletion.IS_SUPPORTED, "this is not Linux with pages of 4 KiB");
+        var type = Files.getFileStore(dir).type();
+        assumeTrue(List.of("ext4", "xfs", "btrfs", "tmpfs").contains(type), () -> type + " may have no leases");
     }
 
     @Test
@@ -55,7 +55,7 @@ class GradualDeletionTest {
         deletion.delete(path);
         assertFalse(Files.exists(path));
         runThread();
-        assertEquals(List.of(3 * STEP, 2 * STEP, STEP, 0L), heldInPauses);
+        assertEquals(List.of(2 * STEP, STEP, 0L), heldInPauses);
         assertEquals(List.of(), heldFiles());
     }
 
@@ -64,7 +64,7 @@ class GradualDeletionTest {
         long bytes = 3 * STEP * MAX_BACKLOG_STEPS;
         deletion.delete(file("huge", bytes));
         runThread();
-        assertEquals(bytes - 3 * STEP, heldInPauses.getFirst());
+        assertEquals(MAX_BACKLOG_STEPS, heldInPauses.size());
 
         heldInPauses.clear();
         deletion.delete(file("next", 2 * STEP));
@@ -123,6 +123,8 @@ class GradualDeletionTest {
         disk.deleteGradually(file("small", 1));
         disk.deleteGradually(file("large", 5 * STEP));
         assertEquals(List.of(), disk.list(dir));
+        var threads = Thread.getAllStackTraces().keySet();
+        assertTrue(threads.stream().anyMatch(running -> running.getName().equals("log-delete")));
         long deadlineNs = System.nanoTime() + 20_000_000_000L;
         while (!heldFiles().isEmpty()) assertTrue(System.nanoTime() < deadlineNs, "the space is not freed");
     }

@@ -37,7 +37,7 @@ final class DelayedFileDeletion {
     private static void delete(List<Path> files, PartitionDir partitionDir) {
         for (var file : files) {
             try {
-                partitionDir.disk().deleteGradually(file);
+                partitionDir.logDir().deleteLargeFile(file);
             } catch (IOException e) {
                 LOG.warn("{} could not be deleted; the next start tries again", file, e);
             }

@@ -240,7 +240,7 @@ final class LogDeletion {
     /// between, when there is space.
     private void deleteDirectory(Path renamed, boolean areCheckpointsWritten) {
         try {
-            for (var file : logDir.disk().list(renamed)) logDir.disk().deleteGradually(renamed.resolve(file));
+            for (var file : logDir.disk().list(renamed)) logDir.deleteLargeFile(renamed.resolve(file));
             if (!areCheckpointsWritten) logDir.checkpoints().write();
             logDir.disk().delete(renamed);
         } catch (TransientDiskException e) {

@@ -168,6 +168,7 @@ class RetentionPolicyTest {
         log.write();
         rig.work.runEverything();
         retainAll(rig);
+        assertEquals(2, rig.disk.openFiles(), "the write-ahead log and the active segment");
         rig.work.runDelayed();
         assertTrue(deleted.contains("00000000000000000000.log.deleted"), deleted::toString);
 
@@ -177,6 +178,22 @@ class RetentionPolicyTest {
         assertEquals(1, rig.disk.openFiles(), "only the write-ahead log");
         rig.work.runDelayed();
         assertTrue(deleted.contains(active), deleted::toString);
+    }
+
+    @Test
+    void aFullDiskGetsTheSpaceAtOnce() throws IOException {
+        var rig = new LogFixture();
+        rig.reserveBytes = Long.MAX_VALUE / 2;
+        rig.seenDisk = new ForwardingDisk(rig.disk) {
+            @Override
+            public void deleteGradually(Path file) {
+                throw new AssertionError(file + " is deleted gradually");
+            }
+        };
+        rig.open();
+        rig.logDirectory().delete(LogFixture.TOPIC_ID, LogFixture.TOPIC, 0);
+        rig.work.runEverything();
+        assertTrue(rig.disk.list(rig.dir).stream().noneMatch(name -> name.startsWith(LogFixture.TOPIC)));
     }
 
     private static boolean deleteBeforeStart(LogFixture rig) throws IOException {

@@ -8,6 +8,7 @@ import io.millrace.disk.OpenFileLimit;
 import io.millrace.disk.StallDetector;
 import io.millrace.disk.UptimeClock;
 import io.millrace.model.Clock;
+import java.io.IOException;
 import java.nio.file.Path;
 
 /// The shared services of one log directory, passed to all its logs.
@@ -23,4 +24,11 @@ public record LogDirContext(
         StallDetector stallDetector,
         OpenFileLimit openFileLimit,
         CommitPriority commitPriority,
-        LogDirMetrics metrics) {}
+        LogDirMetrics metrics) {
+
+    /// Deletes a file that may be large. That gives way to commits, unless its space is needed now.
+    public void deleteLargeFile(Path file) throws IOException {
+        if (diskSpace.isFull()) disk.delete(file);
+        else disk.deleteGradually(file);
+    }
+}
