@@ -31,6 +31,9 @@ public final class MemoryDisk implements Disk {
         int size;
         int synced;
 
+        /// The end of what was written since the last sync. Bytes that were there before may follow.
+        int writtenEnd;
+
         /// Bytes from here on were lost by a failed sync: later syncs succeed without writing them. -1 when
         /// there are none.
         int lostFrom = -1;
@@ -90,14 +93,17 @@ public final class MemoryDisk implements Disk {
         locks.clear();
     }
 
-    /// Simulates a power failure: each file keeps a random part of what was appended after its last sync.
+    /// Simulates a power failure: each file ends at a random position in what was written after its last sync.
     /// Directory entries are kept.
     public synchronized void losePower(Random random) {
         killProcess();
         for (var content : files.values()) {
             if (content.size > content.synced) {
-                content.size = content.synced + random.nextInt(content.size - content.synced + 1);
+                int end =
+                        content.writtenEnd > content.synced ? Math.min(content.size, content.writtenEnd) : content.size;
+                content.size = content.synced + random.nextInt(end - content.synced + 1);
             }
+            content.writtenEnd = 0;
             content.synced = content.size;
         }
     }
@@ -337,6 +343,7 @@ public final class MemoryDisk implements Disk {
                 content.size = Math.max(content.size, end);
                 if (content.lostFrom >= 0 && position <= content.lostFrom) content.lostFrom = -1;
                 content.synced = Math.min(content.synced, position);
+                content.writtenEnd = Math.max(content.writtenEnd, end);
                 content.modifiedMs = clock.wallMs();
                 if (missing > 0) throw new DiskFullException("no space for all of " + path);
             }
@@ -349,6 +356,7 @@ public final class MemoryDisk implements Disk {
             }
             from.get(content.bytes, content.size, size);
             content.size += size;
+            content.writtenEnd = content.size;
             content.modifiedMs = clock.wallMs();
         }
 
@@ -388,6 +396,7 @@ public final class MemoryDisk implements Disk {
                 if (failingSyncs != null && failingSyncs.test(path)) throw new IOException("cannot sync " + path);
                 syncs++;
                 if (content.lostFrom < 0) content.synced = content.size;
+                content.writtenEnd = 0;
             }
         }
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 ///    size, it is extended with zeros ahead of small frames. So most writes go to blocks that are already
 ///    allocated, and a sync does not have to write metadata of the file system, which would double its time.
 /// 3. After any failure, the entries that were not written are discarded. So the next frame has only whole
-/// entries.
+///    entries.
 ///
 /// Not thread-safe.
 public final class WriteAheadLog {
@@ -41,7 +41,7 @@ public final class WriteAheadLog {
         long endBytes;
         long lastFrame;
 
-        /// Nothing from here on is a frame, not even a released one.
+        /// The size of the file with its zeros. Further zeros begin here, so they never overwrite a frame.
         long allocatedBytes;
 
         WalFile(DiskFile file, long allocatedBytes) {

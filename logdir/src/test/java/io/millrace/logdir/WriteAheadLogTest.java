@@ -45,7 +45,7 @@ class WriteAheadLogTest {
     }
 
     @Test
-    void fewSmallCommitsMakeTheFileGrow() throws IOException {
+    void mostSmallCommitsDoNotChangeTheFileSize() throws IOException {
         var wal = create();
         var sizes = new HashSet<Long>();
         var expected = new ArrayList<WalEntry>();
