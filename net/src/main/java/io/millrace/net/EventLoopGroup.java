@@ -96,7 +96,7 @@ public final class EventLoopGroup implements Dialer, AutoCloseable {
     }
 
     /// Listens on `address` (port 0: any free port) for other nodes. Connections are assigned to the loops in
-    /// round-robin order.
+    /// round-robin order, unless the handler chooses one ([FrameHandler#chooseLoop]).
     ///
     /// @param listenerName for metrics, logs and [Connection#listenerName]; unique among the open listeners
     /// @throws IOException when the address cannot be bound

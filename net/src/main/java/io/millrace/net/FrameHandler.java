@@ -11,9 +11,9 @@ public interface FrameHandler {
     default void onOpened(Connection connection) {}
 
     /// The index of the loop that should serve a connection without TLS; empty if any will do. If it is another
-    /// one than the connection has, the handler sees it closed before its first frame, and opened again there. A
-    /// connection stays where it is if more than its first frame has arrived. Exceptions count like those of
-    /// [#onFrame].
+    /// one than the connection has, the handler sees it closed before its first frame, and one with the same id
+    /// opened there, in any order. A connection stays where it is if more than its first frame has arrived.
+    /// Exceptions count like those of [#onFrame].
     ///
     /// @param firstFrame without its 4-byte size; valid during the call
     /// @param loopCount  how many loops serve connections

@@ -22,6 +22,9 @@ import java.security.SecureRandom;
 /// releases include the nonce in the proofs, nobody can remove that on the way and have two nodes connect without
 /// encryption. A cluster whose feature level these releases do not support refuses them.
 ///
+/// Fields were added at the end, where older releases ignore them: the feature level, and then in requests the
+/// [LoopAffinity]. Another one has to follow these.
+///
 /// @param identity the sender
 /// @param nonce    random bytes, new for each connection
 record Handshake(PeerIdentity identity, ByteBuffer nonce) {

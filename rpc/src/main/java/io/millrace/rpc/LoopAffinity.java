@@ -13,17 +13,15 @@ import java.util.OptionalInt;
 /// connection.
 final class LoopAffinity {
 
-    private static final int SIZE_BYTES = 2 * Short.BYTES;
+    static final int SIZE_BYTES = 2 * Short.BYTES;
 
     private LoopAffinity() {}
 
-    /// What a client appends. Nothing for its control loop, which has no partitions.
-    static ByteBuffer encode(int loopIndex, int loopCount) {
-        if (loopIndex >= loopCount) return ByteBuffer.allocate(0);
-        return ByteBuffer.allocate(SIZE_BYTES)
-                .putShort((short) loopIndex)
-                .putShort((short) loopCount)
-                .flip();
+    /// Appends the client's loop to its handshake.
+    ///
+    /// @param loopIndex `loopCount` for the control loop, which has no partitions
+    static void write(int loopIndex, int loopCount, ByteBuffer request) {
+        request.putShort((short) loopIndex).putShort((short) loopCount);
     }
 
     /// The loop of the server for this client; empty if any will do.

@@ -161,10 +161,9 @@ final class RpcConnection implements DialHandler {
         deadline = loop.schedule(
                 Handshake.TIMEOUT_NS,
                 () -> close(new Failed(FailureKind.UNREACHABLE, address + " did not complete the handshake in time")));
-        var affinity = LoopAffinity.encode(loop.index(), factory.dialer().loopCount());
-        var request = RpcHeader.newRequest(PeerApi.HANDSHAKE, localHandshake.sizeBytes() + affinity.remaining());
+        var request = RpcHeader.newRequest(PeerApi.HANDSHAKE, localHandshake.sizeBytes() + LoopAffinity.SIZE_BYTES);
         localHandshake.write(request);
-        request.put(affinity);
+        LoopAffinity.write(loop.index(), factory.dialer().loopCount(), request);
         stage = Stage.HANDSHAKE_SENT;
         send(OutboundFrame.of(request.flip()));
     }

@@ -25,18 +25,24 @@ class LoopAffinityTest {
 
     @Test
     void anyLoopWillDoIfTheNodesHaveDifferentNumbersOfLoops() {
-        assertEquals(OptionalInt.empty(), LoopAffinity.chooseLoop(LoopAffinity.encode(1, 2), 4));
-        assertEquals(OptionalInt.empty(), LoopAffinity.chooseLoop(LoopAffinity.encode(3, 4), 2));
+        assertEquals(OptionalInt.empty(), choose(1, 2, 4));
+        assertEquals(OptionalInt.empty(), choose(3, 4, 2));
     }
 
     @Test
     void anyLoopWillDoForTheControlLoopAndForOlderReleases() {
-        assertEquals(0, LoopAffinity.encode(2, 2).remaining());
+        assertEquals(OptionalInt.empty(), choose(2, 2, 2));
         assertEquals(OptionalInt.empty(), LoopAffinity.chooseLoop(ByteBuffer.allocate(0), 2));
     }
 
     @Test
     void aLoopThatDoesNotExistIsNotChosen() {
-        assertEquals(OptionalInt.empty(), LoopAffinity.chooseLoop(ByteBuffer.wrap(new byte[] {-1, -1, 0, 2}), 2));
+        assertEquals(OptionalInt.empty(), choose(-1, 2, 2));
+    }
+
+    private static OptionalInt choose(int clientIndex, int clientLoops, int serverLoops) {
+        var appended = ByteBuffer.allocate(LoopAffinity.SIZE_BYTES);
+        LoopAffinity.write(clientIndex, clientLoops, appended);
+        return LoopAffinity.chooseLoop(appended.flip(), serverLoops);
     }
 }
