@@ -172,10 +172,12 @@ public final class WriteAheadLog {
         }
     }
 
-    /// Extends the current file with zeros, after a frame of `frameBytes` has made it grow.
+    /// Extends the current file with zeros, after a frame of `frameBytes` has made it grow. The size doubles at
+    /// most, so that a log directory with few commits stays small, and is read quickly at a start.
     private void preallocate(int frameBytes) throws IOException {
         currentFile.allocatedBytes = currentFile.endBytes;
-        int bytes = (int) Math.min(config.preallocationBytes(), config.fileBytes() - currentFile.endBytes);
+        long maxBytes = Math.min(currentFile.endBytes, config.fileBytes() - currentFile.endBytes);
+        int bytes = (int) Math.min(config.preallocationBytes(), maxBytes);
         if (bytes / frameBytes < MIN_PREALLOCATED_FRAMES) return;
         try {
             currentFile.file.write(zeros.slice(0, bytes), currentFile.endBytes);

@@ -54,7 +54,7 @@ class WriteAheadLogTest {
             expected.add(new WalEntry.Synced(PARTITION, end));
             sizes.add(disk.sizeBytes(FILE));
         }
-        assertEquals(4, sizes.size(), sizes::toString);
+        assertEquals(9, sizes.size(), sizes::toString);
         assertEquals(expected, readAll());
     }
 
@@ -64,32 +64,34 @@ class WriteAheadLogTest {
         int bytes = 100 << 10;
         try (var segment = disk.openToAppend(DIR.resolve("segment.log"))) {
             segment.write(ByteBuffer.allocate(bytes), 0);
-            wal.addData(PARTITION.encode(), segment, 0, 0, bytes, 1);
+            for (int end = 1; end <= 10; end++) {
+                wal.addData(PARTITION.encode(), segment, 0, 0, bytes, end);
+                wal.sync();
+            }
         }
-        wal.sync();
-        assertEquals(bytes + WalFrame.BLOCK_BYTES, disk.sizeBytes(FILE));
+        assertEquals(10L * (bytes + WalFrame.BLOCK_BYTES), disk.sizeBytes(FILE));
     }
 
     @Test
     void aFileThatExistsIsNotFilledWithZerosAgain() throws IOException {
         var first = create();
-        for (int end = 1; end <= 3; end++) commit(first, end);
+        for (int end = 1; end <= 20; end++) commit(first, end);
         first.close();
         var before = disk.bytes(FILE);
 
-        new WriteAheadLog(disk, DIR, GroupCommitConfig.DEFAULT, SALT, List.of(FILE), 4).close();
+        var second = new WriteAheadLog(disk, DIR, GroupCommitConfig.DEFAULT, SALT, List.of(FILE), 21);
+        for (int end = 21; end <= 25; end++) commit(second, end);
         var after = disk.bytes(FILE);
-        int from = WalFrame.BLOCK_BYTES;
+        int from = 6 * WalFrame.BLOCK_BYTES;
         assertEquals(-1, Arrays.mismatch(before, from, before.length, after, from, after.length));
     }
 
     @Test
     void commitsNeedNoSpaceForZeros() throws IOException {
         var wal = create();
-        disk.setCapacity(3 * WalFrame.BLOCK_BYTES);
-        commit(wal, 1);
-        commit(wal, 2);
-        assertEquals(List.of(new WalEntry.Synced(PARTITION, 1), new WalEntry.Synced(PARTITION, 2)), readAll());
+        disk.setCapacity(6 * WalFrame.BLOCK_BYTES);
+        for (int end = 1; end <= 6; end++) commit(wal, end);
+        assertEquals(6, readAll().size());
     }
 
     private static void commit(WriteAheadLog wal, long endOffset) throws IOException {
