@@ -65,14 +65,14 @@ class ClusterMutationTest {
                         "replica.PartitionReader",
                         "findDivergence",
                         new EmptyBody(),
-                        7),
+                        2),
                 new Mutation(
                         "fetch without the last fetched epoch",
                         "R11 R4 R3",
                         "replica.FollowerState",
                         "lastEpoch",
                         new ReturnValue(-1),
-                        7),
+                        2),
                 new Mutation(
                         "remember only one batch of each producer",
                         "P2 P3",
@@ -86,7 +86,7 @@ class ClusterMutationTest {
                         "log.LogRecovery",
                         "scanSegment",
                         new RemoveCall("onAppended"),
-                        6),
+                        8),
                 new Mutation(
                         "add a replica to the ISR that has not caught up",
                         "R9 R2",
@@ -128,7 +128,7 @@ class ClusterMutationTest {
                         "replica.PartitionLifecycle",
                         "reopen",
                         new EmptyBody(),
-                        27),
+                        3),
                 new Mutation(
                         "elect a leader outside the ISR",
                         "R9 R7",
@@ -163,7 +163,7 @@ class ClusterMutationTest {
                         "log.Log",
                         "checkpointedStartOffset",
                         new CallInstead("startOffset"),
-                        73),
+                        95),
                 new Mutation(
                         "lose changes of dynamic settings",
                         "M1",
@@ -171,7 +171,7 @@ class ClusterMutationTest {
                         "addChanges",
                         new EmptyBody(),
                         1),
-                new Mutation("never truncate a log", "L3 L4", "log.Log", "truncateTo", new EmptyBody(), 1),
+                new Mutation("never truncate a log", "L3 L4", "log.Log", "truncateTo", new EmptyBody(), 2),
                 new Mutation(
                         "delete all committed records on followers",
                         "R9",
@@ -185,7 +185,7 @@ class ClusterMutationTest {
                         "log.LogLifecycle",
                         "closeWithLogDir",
                         new RemoveCall("flush"),
-                        58),
+                        25),
                 new Mutation(
                         "lose the last offset of a compacted batch",
                         "R4",
@@ -256,7 +256,7 @@ class ClusterMutationTest {
                         "coordinator.txn.ProducerIdentity",
                         "endedWithNewEpoch",
                         new CallInstead("endedWithSameEpoch"),
-                        12),
+                        1),
                 new Mutation(
                         "keep a producer id whose epochs are exhausted",
                         "T6 L4",

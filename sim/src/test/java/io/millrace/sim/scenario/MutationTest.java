@@ -47,7 +47,7 @@ class MutationTest {
                         "logdir.SegmentSync",
                         "syncBatches",
                         new RemoveCall("syncDirectory"),
-                        4),
+                        230),
                 new Mutation(
                         "reuse the write-ahead log before the segments are synced",
                         "R1 R13",
@@ -225,7 +225,7 @@ class MutationTest {
                         "log.TransactionIndex",
                         "truncateTo",
                         new EmptyBody(),
-                        21),
+                        24),
                 new Mutation(
                         "do not copy the aborted transactions of merged segments",
                         "T2 R1",

@@ -20,7 +20,7 @@ class RemovalMutationTest {
                         "metadata.balance.EmptiedNodes",
                         "next",
                         new EmptyBody(),
-                        1),
+                        2),
                 new Mutation(
                         "place new replicas on cordoned nodes",
                         "M8",
