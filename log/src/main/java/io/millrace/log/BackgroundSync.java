@@ -64,7 +64,7 @@ final class BackgroundSync {
 
     // guarded by `requestLock`
     private @Nullable Request pending;
-    private @Nullable Path flushedSnapshot; // the latest within the active segment
+    private @Nullable Path flushedSnapshot; // the latest that is not at the base offset of a segment
     private int rolls;
 
     private volatile long recoveryPoint;
@@ -148,7 +148,7 @@ final class BackgroundSync {
     void requestSyncOfClosedSegments(long activeBaseOffset, List<Path> files) {
         synchronized (requestLock) {
             rolls++;
-            flushedSnapshot = null;
+            if (ProducerSnapshots.file(partitionDir, activeBaseOffset).equals(flushedSnapshot)) flushedSnapshot = null;
             enqueue(new Request(activeBaseOffset, null, rolls, new LinkedHashSet<>(files), activeBaseOffset));
         }
     }
@@ -222,7 +222,7 @@ final class BackgroundSync {
         }
     }
 
-    /// Writes the derived state and deletes the previous snapshot: one within the active segment is enough.
+    /// Writes the derived state and deletes the previous snapshot: besides those at base offsets, one is enough.
     private void writeDerivedState(DerivedState derivedState, int rollsAtRequest) throws IOException {
         synchronized (requestLock) {
             if (rollsAtRequest != rolls) return;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.ForwardingDisk;
+import io.millrace.logdir.LogFileNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -200,6 +201,25 @@ class RetentionPolicyTest {
         boolean hasDeleted = rig.log().deleteBeforeStart();
         rig.work.runEverything();
         return hasDeleted;
+    }
+
+    /// Every second batch is flushed, so there are snapshots within each segment.
+    @Test
+    void noProducerSnapshotsOfDeletedSegmentsRemain() throws IOException {
+        var rig = new LogFixture("segment.bytes", "1000", "retention.bytes", "0", "flush.messages", "2");
+        var log = rig.open();
+        for (int i = 0; i < 42; i++) {
+            log.append(LogFixture.batch(1, 100, 1), 1);
+            log.write();
+            rig.work.runEverything();
+        }
+        retainAll(rig);
+        rig.work.runEverything();
+        var snapshots = rig.disk.list(log.dir()).stream()
+                .flatMapToLong(name -> LogFileNames.parseOffset(name, LogFileNames.PRODUCER_SNAPSHOT_SUFFIX).stream())
+                .boxed()
+                .toList();
+        assertEquals(log.startOffset(), snapshots.getFirst(), snapshots::toString);
     }
 
     @Test
