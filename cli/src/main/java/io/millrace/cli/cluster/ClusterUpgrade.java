@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -46,6 +47,9 @@ final class ClusterUpgrade extends AdminCommand {
     /// What the nodes support if they run the release of this command.
     static final int HIGHEST_LEVEL = CHANGES.size() + 1;
 
+    private static final String RESTART_ADVICE =
+            "restart all nodes with the new release, one after the other; then run this again";
+
     @Option(names = "--dry-run", description = "Only say what would change, and whether all nodes are ready.")
     private boolean dryRun;
 
@@ -54,9 +58,7 @@ final class ClusterUpgrade extends AdminCommand {
         var levels = ClusterFeatures.describe(admin).clusterLevels();
         if (isOlderRelease(levels))
             throw new CommandException(
-                    ExitCode.FAILED,
-                    "the node that responded runs an older release",
-                    "restart all nodes with the new release, one after the other; then run this again");
+                    ExitCode.FAILED, "the node that responded runs an older release", RESTART_ADVICE);
         int from = levels.orElseThrow().current();
         int to = levels.get().supported();
         var changes = new ArrayList<String>();
@@ -78,9 +80,13 @@ final class ClusterUpgrade extends AdminCommand {
 
     private void raise(Admin admin, int level) throws Exception {
         var update = new FeatureUpdate((short) level, UpgradeType.UPGRADE);
-        await(admin.updateFeatures(
-                        Map.of(ClusterFeatures.CLUSTER_LEVEL, update), new UpdateFeaturesOptions().validateOnly(dryRun))
-                .all());
+        var options = new UpdateFeaturesOptions().validateOnly(dryRun);
+        try {
+            await(admin.updateFeatures(Map.of(ClusterFeatures.CLUSTER_LEVEL, update), options)
+                    .all());
+        } catch (UnsupportedVersionException e) {
+            throw new CommandException(ExitCode.FAILED, "a node runs an older release", RESTART_ADVICE, e);
+        }
     }
 
     private static String change(int level) {

@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /// Partitions whose replicas are being reassigned, and how far that is.
@@ -33,8 +35,7 @@ public final class ReplicaMoves {
 
     /// The reassignments in progress among these partitions, in order.
     public static List<ReplicaMove> inProgress(Admin admin, Set<TopicPartition> partitions) throws Exception {
-        var ongoing =
-                AdminCommand.await(admin.listPartitionReassignments(partitions).reassignments());
+        var ongoing = reassignments(admin, partitions);
         if (ongoing.isEmpty()) return List.of();
         var nodes = new HashSet<Integer>();
         ongoing.values().forEach(reassignment -> nodes.addAll(reassignment.replicas()));
@@ -47,6 +48,17 @@ public final class ReplicaMoves {
                         entry.getValue().removingReplicas(),
                         copiedPercent(entry.getValue().addingReplicas(), sizes.getOrDefault(entry.getKey(), Map.of()))))
                 .toList();
+    }
+
+    private static Map<TopicPartition, PartitionReassignment> reassignments(Admin admin, Set<TopicPartition> partitions)
+            throws Exception {
+        try {
+            return AdminCommand.await(
+                    admin.listPartitionReassignments(partitions).reassignments());
+        } catch (UnsupportedVersionException _) {
+            // While a node runs a release without reassignments, there are none.
+            return Map.of();
+        }
     }
 
     /// The bytes on disk of each replica, by partition and node. Nodes that do not respond are missing.

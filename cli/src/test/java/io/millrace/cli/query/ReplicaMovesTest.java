@@ -4,9 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.cli.query.ReplicaMoves.ReplicaMove;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.Test;
 
 class ReplicaMovesTest {
@@ -26,5 +30,14 @@ class ReplicaMovesTest {
         var unknown = new ReplicaMove(orders, List.of(4), List.of(), null);
         assertEquals("2 partitions, the slowest copied to 35%", ReplicaMoves.summary(List.of(unknown, known)));
         assertEquals("1 partition", ReplicaMoves.summary(List.of(unknown)));
+    }
+
+    @Test
+    void aClusterThatCannotReassignPartitionsHasNoneInProgress() throws Exception {
+        var older = (Admin)
+                Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (_, _, _) -> {
+                    throw new UnsupportedVersionException("The node does not support LIST_PARTITION_REASSIGNMENTS");
+                });
+        assertEquals(List.of(), ReplicaMoves.inProgress(older, Set.of(new TopicPartition("orders", 0))));
     }
 }
