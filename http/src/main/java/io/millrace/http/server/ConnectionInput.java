@@ -41,7 +41,10 @@ final class ConnectionInput extends InputStream {
 
     /// Frees the buffer if everything in it was read. Call it before a request may wait.
     void releaseBuffer() {
-        if (!hasBuffered()) buffer = EMPTY;
+        if (hasBuffered()) return;
+        buffer = EMPTY;
+        position = 0;
+        end = 0;
     }
 
     /// Reads a line that ends with CR LF, and returns it without these. The characters are those of ISO-8859-1.

@@ -73,6 +73,7 @@ final class Exchange extends HttpExchange {
         }
         if (!hasBody) framing = Framing.NO_BODY;
         keepsConnection = keepsConnection
+                && !requestBody.hasFailed()
                 && listener.mayBeIdle()
                 && framing != Framing.CONNECTION_CLOSE
                 && !RequestHead.hasToken(responseHeaders, "Connection", "close");

@@ -26,6 +26,9 @@ final class RequestBody extends BlockInput {
 
     private boolean isAtEnd;
 
+    /// After a failed read, nothing tells where the body ends and the next request begins.
+    private boolean hasFailed;
+
     /// @param length see [RequestHead#bodyLength]
     RequestBody(ConnectionInput in, long length, OnFirstRead onFirstRead) {
         this.in = in;
@@ -40,10 +43,25 @@ final class RequestBody extends BlockInput {
         return isAtEnd;
     }
 
+    /// Whether a read has failed, so that no request can follow.
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
+        if (hasFailed) throw new IOException("an earlier read of the body has failed");
         if (isAtEnd) return -1;
         if (length == 0) return 0;
+        try {
+            return readPart(target, offset, length);
+        } catch (IOException | RuntimeException e) {
+            hasFailed = true;
+            throw e;
+        }
+    }
+
+    private int readPart(byte[] target, int offset, int length) throws IOException {
         if (!isRead) {
             isRead = true;
             onFirstRead.run();

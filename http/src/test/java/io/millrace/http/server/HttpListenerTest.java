@@ -134,6 +134,34 @@ class HttpListenerTest {
         }
     }
 
+    /// The server asks for the body when it has read the headers, so no byte of the body can arrive with them.
+    @Test
+    void theFirstChunkMayArriveAfterTheHeaders() throws IOException {
+        try (var socket = connect()) {
+            var out = socket.getOutputStream();
+            out.write("POST /a HTTP/1.1\r\nExpect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n"
+                    .getBytes(ISO_8859_1));
+            socket.getInputStream().readNBytes("HTTP/1.1 100 Continue\r\n\r\n".length());
+            out.write("3\r\nxyz\r\n0\r\n\r\n".getBytes(ISO_8859_1));
+            socket.shutdownOutput();
+            var responses = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+            assertTrue(responses.endsWith("POST /a xyz"), responses);
+            assertEquals(1, count(responses, "HTTP/1.1 "), responses);
+        }
+    }
+
+    @Test
+    void theRestOfABodyThatCouldNotBeReadIsNoRequest() throws IOException {
+        listener.handle("/refusing", exchange -> {
+            assertThrows(IOException.class, exchange.getRequestBody()::readAllBytes);
+            exchange.sendResponseHeaders(400, -1);
+        });
+        var responses = send("POST /refusing HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"
+                + "x\r\n\r\n0\r\n\r\nGET /hidden HTTP/1.1\r\nConnection: close\r\n\r\n");
+        assertEquals(1, count(responses, "HTTP/1.1 "), responses);
+        assertTrue(responses.contains("Connection: close\r\n"), responses);
+    }
+
     /// Closing the connection at once would destroy the response on its way.
     @Test
     void aClientThatGoesOnSendingGetsTheResponse() throws IOException {
