@@ -121,6 +121,7 @@ final class HttpSessions implements KafkaSessions {
     }
 
     private HttpSession login(Credentials credentials) throws Problem, InterruptedException {
+        if (!credentials.isLogin()) return anonymous(credentials);
         var authorization = credentials.authorization().split(" ", 2);
         var secret = authorization.length == 2 ? authorization[1].trim() : "";
         return switch (authorization[0].toLowerCase(Locale.ROOT)) {
@@ -135,7 +136,6 @@ final class HttpSessions implements KafkaSessions {
                         SaslSettings.OAUTHBEARER, ("n,,\u0001auth=Bearer " + secret + "\u0001\u0001").getBytes(UTF_8));
                 yield session;
             }
-            case "" -> anonymous(credentials);
             default -> throw unauthorized("the scheme of the Authorization header is not supported");
         };
     }

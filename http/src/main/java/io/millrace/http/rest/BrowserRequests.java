@@ -2,6 +2,7 @@ package io.millrace.http.rest;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
+import io.millrace.http.rest.KafkaSessions.Credentials;
 import io.millrace.http.server.HttpListener;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -65,7 +66,7 @@ public final class BrowserRequests {
     /// @throws Problem with status 403 when the name of this node in the request may belong to another site
     public static void checkName(HttpExchange exchange) throws Problem {
         var headers = exchange.getRequestHeaders();
-        if (isEncrypted(exchange) || headers.containsKey("Authorization")) return;
+        if (isEncrypted(exchange) || Credentials.of(exchange).isLogin()) return;
         if (!hasOwnName(headers, isLocal(exchange)))
             throw Problem.of(
                     403,

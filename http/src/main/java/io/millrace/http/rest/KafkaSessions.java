@@ -19,6 +19,12 @@ public interface KafkaSessions {
                     exchange.getRemoteAddress(), authorization == null ? "" : authorization, certificateName(exchange));
         }
 
+        /// Whether the client gets a session only after a login. A page can send an empty `Authorization` header,
+        /// which is no login.
+        public boolean isLogin() {
+            return !authorization.isBlank();
+        }
+
         private static String certificateName(HttpExchange exchange) {
             return exchange.getAttribute(HttpListener.CERTIFICATE_NAME) instanceof String name ? name : "";
         }

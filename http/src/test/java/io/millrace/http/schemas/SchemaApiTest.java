@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.http.server.HttpListener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +16,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SchemaApiTest {
 
@@ -50,6 +53,23 @@ class SchemaApiTest {
                 other.setSoTimeout(5_000);
                 assertEquals(
                         "HTTP/1.1 200 OK", new String(other.getInputStream().readNBytes(15), UTF_8));
+            }
+        }
+    }
+
+    /// A page whose name points to this node can send such a header, and the session is anonymous.
+    @ParameterizedTest
+    @ValueSource(strings = {"", "Authorization:\r\n", "Authorization: \t \r\n", "Authorization:\r\nAuthorization: x\r\n"})
+    void anEmptyAuthorizationHeaderDoesNotLetAnotherSiteIn(String authorization) throws IOException {
+        var topic = new SchemasInMemory();
+        var api = new SchemaApi(_ -> topic, new SchemaStore(topic, topic, "1.0"), null);
+        try (var listener = HttpListener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, 10)) {
+            listener.handle("/", api::handle);
+            listener.start();
+            var request = "GET /subjects HTTP/1.1\r\nHost: site.example\r\n" + authorization + "\r\n";
+            try (var page = send(listener.address(), request)) {
+                page.setSoTimeout(20_000);
+                assertEquals("HTTP/1.1 403", new String(page.getInputStream().readNBytes(12), UTF_8));
             }
         }
     }
