@@ -12,28 +12,28 @@
 
   <!-- In the order of their layers: a module may depend on modules before it in this list. -->
   <modules>
-    <module>model</module>
-    <module>checker</module>
-    <module>wire</module>
-    <module>certificate</module>
-    <module>disk</module>
-    <module>logdir</module>
-    <module>log</module>
-    <module>net</module>
-    <module>metadata</module>
-    <module>coordinator</module>
-    <module>registry</module>
-    <module>rpc</module>
-    <module>replica</module>
-    <module>quorum</module>
-    <module>broker</module>
-    <module>http</module>
-    <module>node</module>
-    <module>cli</module>
-    <module>sim</module>
+    <module>modules/model</module>
+    <module>testing/checker</module>
+    <module>modules/wire</module>
+    <module>modules/certificate</module>
+    <module>modules/disk</module>
+    <module>modules/logdir</module>
+    <module>modules/log</module>
+    <module>modules/net</module>
+    <module>modules/metadata</module>
+    <module>modules/coordinator</module>
+    <module>modules/registry</module>
+    <module>modules/rpc</module>
+    <module>modules/replica</module>
+    <module>modules/quorum</module>
+    <module>modules/broker</module>
+    <module>modules/http</module>
+    <module>modules/node</module>
+    <module>modules/cli</module>
+    <module>testing/sim</module>
     <module>dist</module>
-    <module>acceptance</module>
-    <module>system-tests/faults</module>
+    <module>testing/acceptance</module>
+    <module>testing/system-tests/faults</module>
   </modules>
 
   <properties>

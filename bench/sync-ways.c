@@ -1,4 +1,4 @@
-// Measures ways to make appends to many files durable, for decisions/0014. Built and run by bench/sync-ways.
+// Measures ways to make appends to many files durable, for docs/decisions/0014. Built and run by bench/sync-ways.
 //   sync-ways DIR WAY FILES BYTES ROUNDS [THREADS] [early]
 // A round appends BYTES to each of FILES files and then makes all of that durable:
 //   append    fdatasync of each file

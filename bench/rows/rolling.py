@@ -8,7 +8,7 @@ from .harness import HERE, SCRATCH, Failed, suite
 from .targets import in_turn, running_targets
 
 MEMBERS, PARTITIONS, HEARTBEAT_MS = 50, 100, 300
-PROGRAM = os.path.join(HERE, "../../acceptance/src/test/java/io/millrace/acceptance/client/RollProgram.java")
+PROGRAM = os.path.join(HERE, "../../testing/acceptance/src/test/java/io/millrace/acceptance/client/RollProgram.java")
 SERVER = f"group.consumer.min.heartbeat.interval.ms={HEARTBEAT_MS} group.consumer.heartbeat.interval.ms={HEARTBEAT_MS}"
 WORDS = ("moved", "returned", "stayed", "restarted")
 CLIENT = {

@@ -7,23 +7,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The modules of a checkout that belong to the distribution: every folder with `src/main/java` but `dist` itself.
+/// The modules of a checkout that belong to the distribution: every folder with `src/main/java` in
+/// `modules` and in `testing`, which has the simulator of `millrace sim`.
 final class ModuleSources {
 
     private static final Pattern VERSION =
             Pattern.compile("<artifactId>millrace</artifactId>\\s*<version>([^<]+)</version>");
 
     private final Path checkout;
-    private final List<Path> modules;
+    private final List<Path> modules = new ArrayList<>();
     private final String version;
 
     ModuleSources(Path checkout) throws IOException {
         this.checkout = checkout;
-        try (var folders = Files.list(checkout)) {
-            modules = folders.filter(folder -> !folder.endsWith("dist"))
-                    .filter(folder -> Files.isDirectory(folder.resolve("src/main/java")))
-                    .sorted()
-                    .toList();
+        for (var parent : List.of("modules", "testing")) {
+            try (var folders = Files.list(checkout.resolve(parent))) {
+                folders.filter(folder -> Files.isDirectory(folder.resolve("src/main/java")))
+                        .sorted()
+                        .forEach(modules::add);
+            }
         }
         var pom = checkout.resolve("pom.xml");
         var found = VERSION.matcher(Files.readString(pom));
@@ -31,7 +33,7 @@ final class ModuleSources {
         version = found.group(1);
     }
 
-    /// The folders of the modules, in the order of their names.
+    /// The folders of the modules.
     List<Path> modules() {
         return modules;
     }
@@ -54,6 +56,6 @@ final class ModuleSources {
 
     /// The folder of the module that `source` belongs to.
     Path moduleOf(Path source) {
-        return checkout.resolve(checkout.relativize(source).getName(0));
+        return checkout.resolve(checkout.relativize(source).subpath(0, 2));
     }
 }

@@ -20,11 +20,16 @@ class DocumentsTest {
 
     private static final Path README = CHECKOUT.resolve("dist/src/main/assembly/README.md");
 
+    /// For developers: the distribution does not have them.
+    private static final Path DECISIONS = CHECKOUT.resolve("docs/decisions");
+
     @Test
     void noLinkLeadsOutOfTheDistribution(@TempDir Path home) throws IOException {
         for (var directory : List.of("docs", "examples", "deploy")) {
             try (var files = Files.walk(CHECKOUT.resolve(directory))) {
-                for (var file : files.toList()) Files.copy(file, home.resolve(CHECKOUT.relativize(file)));
+                for (var file :
+                        files.filter(file -> !file.startsWith(DECISIONS)).toList())
+                    Files.copy(file, home.resolve(CHECKOUT.relativize(file)));
             }
         }
         for (var file : List.of("LICENSE", "NOTICE")) Files.copy(CHECKOUT.resolve(file), home.resolve(file));

@@ -356,10 +356,8 @@ class ModuleDependencyTest {
 
     /// The modules that hold code of the product.
     private static List<Path> modules() throws IOException {
-        try (var folders = Files.list(CHECKOUT)) {
-            return folders.filter(folder -> Files.isDirectory(folder.resolve("src/main/java")))
-                    .sorted()
-                    .toList();
-        }
+        var modules = new ArrayList<>(new ModuleSources(CHECKOUT).modules());
+        modules.add(CHECKOUT.resolve("dist"));
+        return modules;
     }
 }

@@ -107,8 +107,8 @@ final class Sandbox {
         var home = path("checkout");
         installLauncher(home);
         Files.writeString(home.resolve("pom.xml"), "<project/>");
-        Files.createDirectories(home.resolve("log/src/main/java"));
-        Files.writeString(home.resolve("log/src/main/java/Log.java"), "class Log {}");
+        Files.createDirectories(home.resolve("modules/log/src/main/java"));
+        Files.writeString(home.resolve("modules/log/src/main/java/Log.java"), "class Log {}");
         return home;
     }
 

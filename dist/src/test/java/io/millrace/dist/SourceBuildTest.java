@@ -36,17 +36,18 @@ class SourceBuildTest {
         write("pom.xml", "<artifactId>millrace</artifactId>\n  <version>7.8</version>");
         write("bin/millrace", "#!/bin/sh\n");
         write("examples/Copy.java", "class Copy {}");
+        write("testing/acceptance/src/test/java/Scenario.java", "class Scenario { this is never compiled }");
         write("dist/libraries.txt", "org.example:greetings:1.2\n");
         write("dist/src/main/java/Tool.java", "class Tool { this is never compiled }");
-        write("model/src/main/java/io/millrace/model/Name.java", """
+        write("modules/model/src/main/java/io/millrace/model/Name.java", """
             package io.millrace.model;
             public record Name(String text) {}
             """);
-        write("node/src/main/java/io/millrace/node/Main.java", """
+        write("modules/node/src/main/java/io/millrace/node/Main.java", """
             package io.millrace.node;
             public class Main { public static Object name() { return new io.millrace.model.Name("anna"); } }
             """);
-        write("node/src/main/resources/version.properties", "version=${project.version}\n");
+        write("modules/node/src/main/resources/version.properties", "version=${project.version}\n");
         Files.createDirectories(lib);
         Files.write(lib.resolve(LIBRARY), emptyZip());
     }
@@ -85,7 +86,9 @@ class SourceBuildTest {
     void aCompileErrorLeavesTheJarsOfTheLastBuild() throws Exception {
         SourceBuild.build(checkout, distribution, "");
         var before = Files.readAllBytes(lib.resolve("io.millrace.model-7.8.jar"));
-        write("model/src/main/java/io/millrace/model/Name.java", "package io.millrace.model; class Name { int }");
+        write(
+                "modules/model/src/main/java/io/millrace/model/Name.java",
+                "package io.millrace.model; class Name { int }");
         assertThrows(BuildException.class, () -> SourceBuild.build(checkout, distribution, ""));
         assertEquals(before.length, Files.size(lib.resolve("io.millrace.model-7.8.jar")));
     }

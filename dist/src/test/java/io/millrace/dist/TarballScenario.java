@@ -36,7 +36,9 @@ class TarballScenario {
         assertEquals(
                 new TreeSet<>(List.of("LICENSE", "NOTICE", "README.md", "bin", "deploy", "docs", "examples", "lib")),
                 names(home));
-        assertEquals(names(Path.of("../docs")), names(home.resolve("docs")));
+        var manual = names(Path.of("../docs"));
+        manual.remove("decisions");
+        assertEquals(manual, names(home.resolve("docs")));
         assertTrue(names(home.resolve("docs")).contains("cli.md"));
         assertEquals(new TreeSet<>(List.of("millrace")), names(home.resolve("bin")));
         for (var module : List.of("node", "cli")) {

@@ -1,5 +1,0 @@
-/// The tests of `metadata`.
-@NullMarked
-package io.millrace.metadata;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// Tests of `certificate`.
+@NullMarked
+package io.millrace.certificate;
+
+import org.jspecify.annotations.NullMarked;

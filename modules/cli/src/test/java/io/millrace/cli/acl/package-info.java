@@ -1,0 +1,5 @@
+/// Tests of `cli.acl`.
+@NullMarked
+package io.millrace.cli.acl;
+
+import org.jspecify.annotations.NullMarked;

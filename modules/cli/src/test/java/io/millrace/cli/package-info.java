@@ -1,0 +1,5 @@
+/// Tests of `cli`.
+@NullMarked
+package io.millrace.cli;
+
+import org.jspecify.annotations.NullMarked;

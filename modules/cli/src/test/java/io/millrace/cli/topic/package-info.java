@@ -1,0 +1,5 @@
+/// Tests of `cli.topic`.
+@NullMarked
+package io.millrace.cli.topic;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// Tests of `coordinator.delay`.
+@NullMarked
+package io.millrace.coordinator.delay;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// Tests of `coordinator.share`.
+@NullMarked
+package io.millrace.coordinator.share;
+
+import org.jspecify.annotations.NullMarked;

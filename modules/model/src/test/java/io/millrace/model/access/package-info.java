@@ -1,0 +1,5 @@
+/// Tests of `model.access`.
+@NullMarked
+package io.millrace.model.access;
+
+import org.jspecify.annotations.NullMarked;

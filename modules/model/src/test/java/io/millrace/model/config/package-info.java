@@ -1,0 +1,5 @@
+/// Tests of `model.config`.
+@NullMarked
+package io.millrace.model.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/// Tests of `registry`.
+@NullMarked
+package io.millrace.registry;
+
+import org.jspecify.annotations.NullMarked;

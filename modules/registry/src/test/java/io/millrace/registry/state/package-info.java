@@ -1,0 +1,5 @@
+/// Tests of `registry.state`.
+@NullMarked
+package io.millrace.registry.state;
+
+import org.jspecify.annotations.NullMarked;

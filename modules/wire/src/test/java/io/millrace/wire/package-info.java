@@ -1,0 +1,5 @@
+/// Tests of `wire`.
+@NullMarked
+package io.millrace.wire;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,76 @@
+package io.millrace.acceptance;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Starts Millrace as users do, with the launcher of the unpacked distribution.
+record Millrace() implements BrokerKind {
+
+    /// `bin/millrace` of the distribution, or of a source checkout.
+    static Path launcher() {
+        var launcher = Path.of(System.getProperty("acceptance.millrace", "../../dist/target/millrace/bin/millrace"))
+                .toAbsolutePath()
+                .normalize();
+        if (!Files.isExecutable(launcher)) {
+            throw new IllegalStateException(launcher + " does not exist: build the module dist first (mvn verify)");
+        }
+        return launcher;
+    }
+
+    /// Starts a node with a settings file, and returns when it serves requests.
+    ///
+    /// @param directory for the file
+    /// @param options   of the node's JVM
+    static ChildProcess start(Path directory, String settings, String options) throws IOException {
+        var file = Files.writeString(directory.resolve("server.properties"), settings);
+        var environment = new HashMap<>(new Millrace().environment());
+        environment.put("MILLRACE_JVM_OPTS", options);
+        var command = List.of(launcher().toString(), "start", "--config", file.toString());
+        var node = ChildProcess.start("millrace start", directory, command, environment);
+        node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
+        return node;
+    }
+
+    /// Runs a command with the cluster at `bootstrap`, which must succeed. Returns the lines of its output.
+    static List<String> run(String bootstrap, String... arguments) {
+        var command = new ArrayList<>(List.of(launcher().toString()));
+        command.addAll(List.of(arguments));
+        var environment = new HashMap<>(new Millrace().environment());
+        environment.put("MILLRACE_BOOTSTRAP", bootstrap);
+        var name = "millrace " + String.join(" ", arguments);
+        try (var program = ChildProcess.start(name, Path.of("."), command, environment)) {
+            return program.awaitSuccess().lines();
+        }
+    }
+
+    @Override
+    public void prepare(BrokerSetup setup) {
+        // Millrace creates its data directory on the first start.
+    }
+
+    @Override
+    public List<String> command(BrokerSetup setup) {
+        var command = new ArrayList<>(List.of(launcher().toString(), "start"));
+        if (!setup.settings().containsKey("log.dirs"))
+            command.addAll(List.of("--data", setup.dataDir().toString()));
+        if (setup.detour().isEnabled()) {
+            setup.listeners().forEach((name, value) -> command.addAll(List.of("--set", name + "=" + value)));
+        } else {
+            command.addAll(List.of("--listen", setup.bootstrap()));
+        }
+        command.addAll(List.of("--http", "127.0.0.1:" + setup.httpPort()));
+        setup.settings().forEach((name, value) -> command.addAll(List.of("--set", name + "=" + value)));
+        return command;
+    }
+
+    @Override
+    public Map<String, String> environment() {
+        // Without an AOT cache the launcher would create one in the background, and slow down the tests.
+        return Map.of("MILLRACE_AOT_AFTER", "3600");
+    }
+}

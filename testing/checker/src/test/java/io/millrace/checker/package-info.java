@@ -1,0 +1,5 @@
+/// Tests of `checker`.
+@NullMarked
+package io.millrace.checker;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,38 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.millrace</groupId>
+    <artifactId>millrace</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>sim</artifactId>
+  <description>Deterministic simulation tests: simulated disk, event loop, network and clock, and scenarios that inject faults.</description>
+  <properties>
+    <!-- A simulated run allocates a gigabyte, nearly all of it short-lived. -->
+    <argLine>-XX:+UseSerialGC -Xmn640m</argLine>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>disk</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>logdir</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>log</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>net</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>metadata</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>rpc</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>replica</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>coordinator</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>node</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>checker</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <!-- The contract tests of the metadata log. -->
+    <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,5 @@
+/// Tests of `faults`.
+@NullMarked
+package io.millrace.faults;
+
+import org.jspecify.annotations.NullMarked;
