@@ -13,6 +13,7 @@
   <!-- In the order of their layers: a module may depend on modules before it in this list. -->
   <modules>
     <module>modules/model</module>
+    <module>modules/config</module>
     <module>testing/checker</module>
     <module>modules/wire</module>
     <module>modules/certificate</module>
@@ -26,6 +27,7 @@
     <module>modules/rpc</module>
     <module>modules/replica</module>
     <module>modules/quorum</module>
+    <module>modules/client</module>
     <module>modules/broker</module>
     <module>modules/http</module>
     <module>modules/node</module>
@@ -67,6 +69,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>certificate</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>disk</artifactId><version>${project.version}</version></dependency>
@@ -80,6 +83,7 @@
       <dependency><groupId>io.millrace</groupId><artifactId>rpc</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>

@@ -13,6 +13,7 @@
   <description>The Kafka API: one handler for each request type.</description>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>disk</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>logdir</artifactId></dependency>

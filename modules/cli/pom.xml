@@ -13,7 +13,9 @@
   <description>Command line tool: queries and administers a running cluster.</description>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>certificate</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>registry</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>

@@ -13,7 +13,9 @@
   <description>HTTP server: health checks, metrics and the REST API.</description>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>registry</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>

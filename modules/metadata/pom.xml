@@ -13,5 +13,6 @@
   <description>Cluster metadata as an immutable image, and the controller's decisions.</description>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
   </dependencies>
 </project>

@@ -13,6 +13,7 @@
   <description>The replicated metadata log and the controller.</description>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>net</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>rpc</artifactId></dependency>

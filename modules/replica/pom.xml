@@ -13,6 +13,7 @@
   <description>Partition replicas of this node: replication, retention, and state machines on partitions.</description>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>disk</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>logdir</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>log</artifactId></dependency>

@@ -13,6 +13,7 @@
   <description>Requests between nodes: client and server.</description>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>net</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>

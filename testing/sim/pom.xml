@@ -17,6 +17,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>disk</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>logdir</artifactId></dependency>

@@ -21,6 +21,7 @@ final class ModuleRules {
     /// Every module and its layer.
     static final Map<String, Integer> LAYERS = Map.ofEntries(
             Map.entry("model", 0),
+            Map.entry("config", 0),
             Map.entry("checker", 0),
             Map.entry("wire", 0),
             Map.entry("certificate", 0),
@@ -34,6 +35,7 @@ final class ModuleRules {
             Map.entry("rpc", 2),
             Map.entry("replica", 2),
             Map.entry("quorum", 2),
+            Map.entry("client", 2),
             Map.entry("broker", 3),
             Map.entry("http", 3),
             Map.entry("node", 4),
@@ -43,6 +45,7 @@ final class ModuleRules {
 
     /// Allowed although both modules are in the same layer.
     private static final Map<String, Set<String>> SAME_LAYER = Map.of(
+            "config", Set.of("model"),
             "wire", Set.of("model"),
             "logdir", Set.of("disk"),
             "log", Set.of("disk", "logdir"),
@@ -60,7 +63,10 @@ final class ModuleRules {
             Map.entry("replica", Set.of("coordinator")),
             Map.entry("quorum", Set.of("disk", "logdir", "log")),
             Map.entry("http", Set.of("disk", "logdir", "log", "replica")),
-            Map.entry("cli", without(LAYERS.keySet(), Set.of("model", "wire", "certificate", "registry", "cli"))),
+            Map.entry("client", without(LAYERS.keySet(), Set.of("model", "config", "wire"))),
+            Map.entry(
+                    "cli",
+                    without(LAYERS.keySet(), Set.of("model", "config", "wire", "certificate", "registry", "client"))),
             Map.entry("sim", Set.of("http", "cli")),
             Map.entry("dist", without(LAYERS.keySet(), Set.of("dist"))));
 
@@ -91,11 +97,12 @@ final class ModuleRules {
                     "io/millrace/broker/txn/TransactionCoordinator"));
 
     /// Modules of state machines and rules, without I/O, clock, threads or randomness; `model` is one, too.
-    private static final Set<String> DETERMINISTIC = Set.of("model", "metadata", "coordinator", "registry");
+    private static final Set<String> DETERMINISTIC = Set.of("model", "config", "metadata", "coordinator", "registry");
 
     /// Modules that may refer to [#KAFKA_TYPES] only, and to nothing else of kafka-clients.
     private static final Set<String> WITHOUT_KAFKA_CLIENTS = Set.of(
             "model",
+            "config",
             "disk",
             "logdir",
             "log",
@@ -202,6 +209,7 @@ final class ModuleRules {
     /// Modules that the simulator runs on one thread: the same seed must give the same run.
     private static final Set<String> SIMULATED = Set.of(
             "model",
+            "config",
             "wire",
             "logdir",
             "log",

@@ -3,19 +3,19 @@ package io.millrace.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.model.config.AccessSettings;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.CoordinatorSettings;
-import io.millrace.model.config.DeadLetterSettings;
-import io.millrace.model.config.DelegationTokenSettings;
-import io.millrace.model.config.GroupSettingRanges;
-import io.millrace.model.config.GroupSettings;
-import io.millrace.model.config.SaslSettings;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.ShareGroupSettings;
-import io.millrace.model.config.TlsSettings;
-import io.millrace.model.config.TopicDefaults;
-import io.millrace.model.config.TopicSettings;
+import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigKey;
+import io.millrace.config.CoordinatorSettings;
+import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.DelegationTokenSettings;
+import io.millrace.config.GroupSettingRanges;
+import io.millrace.config.GroupSettings;
+import io.millrace.config.SaslSettings;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.ShareGroupSettings;
+import io.millrace.config.TlsSettings;
+import io.millrace.config.TopicDefaults;
+import io.millrace.config.TopicSettings;
 import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /// no effect, and nobody would notice.
 class SettingReadersTest {
 
-    private static final String CONFIG = "io/millrace/model/config/";
+    private static final String CONFIG = "io/millrace/config/";
 
     /// These refer to settings in order to describe them.
     private static final Set<String> NOT_READERS = Set.of(

@@ -1,7 +1,7 @@
 package io.millrace.log;
 
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.TopicSettings;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicSettings;
 
 /// Whether and when a log is compacted: only the last record of every key is kept.
 ///

@@ -1,9 +1,9 @@
 package io.millrace.log;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.logdir.Durability;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.TopicSettings;
 
 /// The settings of one log. When a setting changes, the log gets a new `LogConfig` ([Log#configure]).
 ///

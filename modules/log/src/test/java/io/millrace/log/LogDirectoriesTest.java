@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.disk.Disk;
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.DiskFullException;
@@ -17,7 +18,6 @@ import io.millrace.disk.TransientDiskException;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import java.io.IOException;
 import java.nio.file.Path;

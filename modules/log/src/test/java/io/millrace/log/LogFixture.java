@@ -1,12 +1,12 @@
 package io.millrace.log;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.disk.Disk;
 import io.millrace.disk.ManualFileIoExecutor;
 import io.millrace.disk.MemoryDisk;
 import io.millrace.disk.TestClock;
 import io.millrace.logdir.GroupCommitConfig;
 import io.millrace.logdir.LogFileNames;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;

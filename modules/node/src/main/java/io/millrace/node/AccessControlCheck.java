@@ -1,12 +1,12 @@
 package io.millrace.node;
 
+import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.Listeners;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourceType;
-import io.millrace.model.config.AccessSettings;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.Listeners;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

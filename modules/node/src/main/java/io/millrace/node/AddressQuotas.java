@@ -1,9 +1,9 @@
 package io.millrace.node;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.quota.QuotaType;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.net.ConnectionRates;
 import io.millrace.net.Loop;
 import io.millrace.quorum.Quorum;

@@ -1,6 +1,6 @@
 package io.millrace.node;
 
-import io.millrace.model.config.HostPort;
+import io.millrace.config.HostPort;
 import io.millrace.quorum.PeerAddresses;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.millrace.node;
 
+import io.millrace.config.HostPort;
 import io.millrace.model.Clock;
-import io.millrace.model.config.HostPort;
 import io.millrace.quorum.PeerAddresses;
 import io.millrace.rpc.PeerAuthenticationListener;
 import io.millrace.rpc.PeerIdentity;

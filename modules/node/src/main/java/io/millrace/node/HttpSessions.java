@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.broker.CertificateFrameHandler;
 import io.millrace.broker.InProcessConnection;
+import io.millrace.config.SaslSettings;
 import io.millrace.http.rest.KafkaSession;
 import io.millrace.http.rest.KafkaSessions;
 import io.millrace.http.rest.Problem;
 import io.millrace.model.Clock;
-import io.millrace.model.config.SaslSettings;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
 import java.net.InetAddress;

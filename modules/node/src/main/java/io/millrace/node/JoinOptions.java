@@ -1,6 +1,6 @@
 package io.millrace.node;
 
-import io.millrace.model.config.HostPort;
+import io.millrace.config.HostPort;
 import io.millrace.rpc.ClusterKey;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.millrace.node;
 
+import io.millrace.config.HostPort;
 import io.millrace.log.NodeIdentity;
 import io.millrace.model.Clock;
-import io.millrace.model.config.HostPort;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.NetLimits;

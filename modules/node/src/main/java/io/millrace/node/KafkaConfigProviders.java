@@ -1,6 +1,6 @@
 package io.millrace.node;
 
-import io.millrace.model.config.ConfigProviders;
+import io.millrace.config.ConfigProviders;
 import java.io.IOException;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;

@@ -2,11 +2,11 @@ package io.millrace.node;
 
 import io.millrace.broker.CertificateFrameHandler;
 import io.millrace.broker.login.PasswordChecks;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.HostPort;
+import io.millrace.config.ListenerSpec;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.model.Clock;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.HostPort;
-import io.millrace.model.config.ListenerSpec;
 import io.millrace.net.ConnectionRates;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.FrameHandler;

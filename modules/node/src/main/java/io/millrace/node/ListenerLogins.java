@@ -2,11 +2,11 @@ package io.millrace.node;
 
 import io.millrace.broker.login.SaslLogin;
 import io.millrace.broker.login.TokenVerifier;
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.SaslSettings;
+import io.millrace.config.TlsSettings;
 import io.millrace.model.Clock;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.SaslSettings;
-import io.millrace.model.config.TlsSettings;
 import io.millrace.node.token.JwtVerifier;
 import io.millrace.node.token.PublishedKeys;
 import java.time.Duration;

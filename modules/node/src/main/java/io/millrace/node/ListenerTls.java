@@ -1,7 +1,7 @@
 package io.millrace.node;
 
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.TlsSettings;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.TlsSettings;
 import io.millrace.net.Loop;
 import io.millrace.net.TlsEngineFactory;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.millrace.node;
 
+import io.millrace.config.HostPort;
+import io.millrace.config.TlsSettings;
 import io.millrace.http.MonitoringServer;
 import io.millrace.http.PrometheusMetrics;
 import io.millrace.http.rest.RestApi;
 import io.millrace.http.schemas.SchemaApi;
-import io.millrace.model.config.HostPort;
-import io.millrace.model.config.TlsSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.millrace.node;
 
 import io.millrace.certificate.SecretFile;
-import io.millrace.model.config.AccessSettings;
-import io.millrace.model.config.HostPort;
-import io.millrace.model.config.ListenerSpec.Protocol;
-import io.millrace.model.config.SaslSettings;
+import io.millrace.config.AccessSettings;
+import io.millrace.config.HostPort;
+import io.millrace.config.ListenerSpec.Protocol;
+import io.millrace.config.SaslSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.node;
 
+import io.millrace.config.HostPort;
 import io.millrace.metadata.controller.ConfigSchema;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.model.Clock;
-import io.millrace.model.config.HostPort;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.Listener;
 import io.millrace.net.Loop;

@@ -1,9 +1,9 @@
 package io.millrace.node;
 
+import io.millrace.config.HostPort;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Node;
-import io.millrace.model.config.HostPort;
 import io.millrace.quorum.PeerAddresses;
 import java.util.List;
 import java.util.Optional;

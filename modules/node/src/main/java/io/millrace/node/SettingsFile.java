@@ -1,6 +1,6 @@
 package io.millrace.node;
 
-import io.millrace.model.config.PropertyFileText;
+import io.millrace.config.PropertyFileText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

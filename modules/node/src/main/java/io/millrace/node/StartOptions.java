@@ -1,14 +1,14 @@
 package io.millrace.node;
 
-import io.millrace.model.config.AccessSettings;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.HostPort;
-import io.millrace.model.config.SaslSettings;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.SpellingSuggestion;
-import io.millrace.model.config.StartupConfig;
-import io.millrace.model.config.StartupConfigReader;
-import io.millrace.model.config.TlsSettings;
+import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.HostPort;
+import io.millrace.config.SaslSettings;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.SpellingSuggestion;
+import io.millrace.config.StartupConfig;
+import io.millrace.config.StartupConfigReader;
+import io.millrace.config.TlsSettings;
 import io.millrace.rpc.ClusterKey;
 import java.nio.file.Path;
 import java.util.ArrayList;

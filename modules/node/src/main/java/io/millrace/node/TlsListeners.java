@@ -1,8 +1,8 @@
 package io.millrace.node;
 
 import io.millrace.broker.request.NodeSettingsCheck;
+import io.millrace.config.ConfigValues;
 import io.millrace.model.Promise;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.net.Loop;
 import java.util.List;
 import java.util.Optional;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.Listeners;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
@@ -17,8 +19,6 @@ import io.millrace.model.access.Acl;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.Listeners;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.HostPort;
 import io.millrace.model.Clock;
-import io.millrace.model.config.HostPort;
 import io.millrace.quorum.PeerAddresses;
 import io.millrace.rpc.PeerIdentity;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.login.SaslLogin;
-import io.millrace.model.config.ConfigValues;
+import io.millrace.config.ConfigValues;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.disk.LocalDisk;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogDirDependencies;
@@ -15,7 +16,6 @@ import io.millrace.log.NodeIdentity;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import java.io.IOException;
 import java.nio.file.Files;

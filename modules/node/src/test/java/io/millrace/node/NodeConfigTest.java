@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.StartupConfigReader;
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.StartupConfigReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.millrace.config.HostPort;
 import io.millrace.model.Promise;
-import io.millrace.model.config.HostPort;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.Connection;
 import io.millrace.net.EventLoopGroup;

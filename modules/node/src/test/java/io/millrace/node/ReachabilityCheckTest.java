@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.HostPort;
 import io.millrace.metadata.image.Endpoint;
-import io.millrace.model.config.HostPort;
 import io.millrace.quorum.PeerAddresses;
 import java.util.List;
 import java.util.Map;

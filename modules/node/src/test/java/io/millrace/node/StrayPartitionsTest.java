@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.disk.LocalDisk;
 import io.millrace.log.LogConfig;
 import io.millrace.log.LogDirDependencies;
@@ -25,7 +26,6 @@ import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import java.io.IOException;
 import java.nio.file.Files;

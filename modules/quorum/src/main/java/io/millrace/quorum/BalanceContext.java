@@ -1,8 +1,8 @@
 package io.millrace.quorum;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

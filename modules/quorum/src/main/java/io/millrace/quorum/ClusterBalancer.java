@@ -1,5 +1,7 @@
 package io.millrace.quorum;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
 import io.millrace.metadata.balance.BalanceInput;
 import io.millrace.metadata.balance.BalancePlanner;
 import io.millrace.metadata.balance.NodeLoad;
@@ -23,8 +25,6 @@ import io.millrace.model.Promise;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.Move;
 import io.millrace.model.balance.PlanRequest;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.net.Loop;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.millrace.quorum;
 
+import io.millrace.config.HostPort;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
-import io.millrace.model.config.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

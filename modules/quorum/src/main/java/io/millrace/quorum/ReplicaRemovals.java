@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
 import io.millrace.metadata.controller.ConfigCommand.NewConfigs;
@@ -15,7 +16,6 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.model.config.TopicSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

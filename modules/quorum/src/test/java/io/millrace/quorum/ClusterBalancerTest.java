@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
 import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
@@ -26,8 +28,6 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.balance.PlanRequest;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.model.metrics.Metrics;
 import java.time.Duration;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.millrace.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.config.HostPort;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
-import io.millrace.model.config.HostPort;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.RpcChannelFactory;

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.config.HostPort;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
@@ -9,7 +10,6 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
-import io.millrace.model.config.HostPort;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.Connection;
 import io.millrace.net.EventLoopGroup;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.ConfigKey;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
@@ -34,8 +36,6 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReplicaMove;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.PartitionId;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.TopicSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.replica;
 
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.TopicSettings;
 import java.util.List;
 
 /// Limits how fast this node copies records of partitions where it is not in sync, such as those that a

@@ -1,8 +1,8 @@
 package io.millrace.replica;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
 import io.millrace.log.LogCleaner;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.ServerSettings;
 
 /// The server's settings for log compaction. May change while the node runs.
 ///

@@ -1,5 +1,6 @@
 package io.millrace.replica;
 
+import io.millrace.config.ServerSettings;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.ColdLookup;
 import io.millrace.log.Log;
@@ -10,7 +11,6 @@ import io.millrace.log.LogRequest;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.net.Loop;
 import java.io.IOException;
 import java.nio.file.Path;

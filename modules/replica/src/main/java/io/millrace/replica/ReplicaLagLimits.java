@@ -1,7 +1,7 @@
 package io.millrace.replica;
 
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.ServerSettings;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
 import java.util.concurrent.TimeUnit;
 
 /// How far a follower may be behind its leader and stay in the ISR.

@@ -1,7 +1,7 @@
 package io.millrace.replica;
 
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.ServerSettings;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
 
 /// The server's settings for verifying log checksums. May change while the node runs.
 ///

@@ -1,9 +1,9 @@
 package io.millrace.replica;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.log.LogDirectories;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.RecordSchemas;
 import java.util.function.BiFunction;

@@ -1,8 +1,8 @@
 package io.millrace.replica;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicSettings;
 import io.millrace.log.LogConfig;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.TopicSettings;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

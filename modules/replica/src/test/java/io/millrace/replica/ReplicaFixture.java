@@ -3,6 +3,7 @@ package io.millrace.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.log.LogDirDependencies;
 import io.millrace.log.LogDirLimits;
 import io.millrace.log.LogDirectories;
@@ -15,7 +16,6 @@ import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.BatchFilter;

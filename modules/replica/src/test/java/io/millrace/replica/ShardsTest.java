@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.log.LogDirDependencies;
 import io.millrace.log.LogDirLimits;
 import io.millrace.log.LogDirectories;
@@ -17,7 +18,6 @@ import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.wire.KafkaBatchDecompressor;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.millrace.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.model.config.ConfigValues;
+import io.millrace.config.ConfigValues;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

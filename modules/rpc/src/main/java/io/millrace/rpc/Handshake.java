@@ -2,7 +2,7 @@ package io.millrace.rpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.model.config.HostPort;
+import io.millrace.config.HostPort;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 

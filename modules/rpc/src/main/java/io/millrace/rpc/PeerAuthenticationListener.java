@@ -1,6 +1,6 @@
 package io.millrace.rpc;
 
-import io.millrace.model.config.HostPort;
+import io.millrace.config.HostPort;
 
 /// Notified when another node has authenticated itself to this one. Called on the event loop of the connection.
 @FunctionalInterface

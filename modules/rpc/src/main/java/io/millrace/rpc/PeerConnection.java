@@ -1,6 +1,6 @@
 package io.millrace.rpc;
 
-import io.millrace.model.config.HostPort;
+import io.millrace.config.HostPort;
 import io.millrace.net.Connection;
 import io.millrace.net.Loop;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.millrace.rpc;
 
-import io.millrace.model.config.HostPort;
+import io.millrace.config.HostPort;
 
 /// The identity that a node presents when it connects to another one.
 ///

@@ -1,7 +1,7 @@
 package io.millrace.rpc;
 
+import io.millrace.config.HostPort;
 import io.millrace.model.Promise;
-import io.millrace.model.config.HostPort;
 import io.millrace.net.Frame;
 import io.millrace.net.Loop;
 import io.millrace.net.OutboundFrame;

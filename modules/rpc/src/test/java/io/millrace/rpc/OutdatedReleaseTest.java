@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.model.config.HostPort;
+import io.millrace.config.HostPort;
 import io.millrace.rpc.Handshake.Side;
 import io.millrace.rpc.RpcResult.FailureKind;
 import java.nio.ByteBuffer;

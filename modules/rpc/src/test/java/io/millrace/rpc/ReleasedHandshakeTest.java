@@ -2,7 +2,7 @@ package io.millrace.rpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.model.config.HostPort;
+import io.millrace.config.HostPort;
 import io.millrace.rpc.Handshake.Side;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

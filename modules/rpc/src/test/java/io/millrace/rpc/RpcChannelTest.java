@@ -3,8 +3,8 @@ package io.millrace.rpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.HostPort;
 import io.millrace.model.Promise;
-import io.millrace.model.config.HostPort;
 import io.millrace.rpc.RpcResult.FailureKind;
 import io.millrace.rpc.RpcResult.Response;
 import io.millrace.rpc.TestNode.ManualClock;

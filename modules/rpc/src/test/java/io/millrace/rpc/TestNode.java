@@ -3,9 +3,9 @@ package io.millrace.rpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.HostPort;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
-import io.millrace.model.config.HostPort;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.Connection;
 import io.millrace.net.EventLoopGroup;

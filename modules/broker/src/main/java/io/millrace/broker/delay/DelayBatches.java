@@ -1,10 +1,10 @@
 package io.millrace.broker.delay;
 
 import io.millrace.broker.request.FileTaskRunner;
+import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.delay.DelayLogCodec;
 import io.millrace.coordinator.delay.DelayLogEntry;
 import io.millrace.model.Promise;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;

@@ -1,17 +1,17 @@
 package io.millrace.broker.delivery;
 
 import io.millrace.broker.request.EffectiveConfig;
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.GroupSettings;
+import io.millrace.config.ShareGroupSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.delivery.DeliveryLimits;
 import io.millrace.coordinator.delivery.DeliveryOrder;
 import io.millrace.coordinator.delivery.RetryBackoff;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.DeadLetterSettings;
-import io.millrace.model.config.GroupSettings;
-import io.millrace.model.config.ShareGroupSettings;
-import io.millrace.model.config.TopicSettings;
 
 /// The settings that the deliveries of a topic to a share group depend on.
 ///

@@ -1,5 +1,7 @@
 package io.millrace.broker.group;
 
+import io.millrace.config.ConfigKey;
+import io.millrace.config.GroupSettings;
 import io.millrace.coordinator.assign.GroupSpec;
 import io.millrace.coordinator.group.ClusterView;
 import io.millrace.coordinator.group.GroupCommand.MetadataChanged;
@@ -9,8 +11,6 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ImageDelta;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.GroupSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -2,11 +2,11 @@ package io.millrace.broker.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.config.SaslSettings;
 import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.model.Clock;
 import io.millrace.model.InsertionOrdered;
 import io.millrace.model.Promise;
-import io.millrace.model.config.SaslSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,7 @@
 package io.millrace.broker.request;
 
+import io.millrace.config.CoordinatorSettings;
+import io.millrace.config.ServerSettings;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
@@ -11,8 +13,6 @@ import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.metadata.quota.QuotaType;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
-import io.millrace.model.config.CoordinatorSettings;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;

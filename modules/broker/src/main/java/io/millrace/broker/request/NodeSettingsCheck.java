@@ -1,7 +1,7 @@
 package io.millrace.broker.request;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.model.Promise;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.net.Loop;
 import java.util.Optional;
 

@@ -1,13 +1,13 @@
 package io.millrace.broker.retention;
 
 import io.millrace.broker.coordinator.CoordinatorRuntime;
+import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.group.GroupCommand.PositionQuery;
 import io.millrace.coordinator.group.TopicPartitions;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicView;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.model.retention.GroupPosition;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,12 +2,12 @@ package io.millrace.broker.retention;
 
 import io.millrace.broker.coordinator.BrokerClients;
 import io.millrace.broker.retention.ConsumedTopic.Slowest;
+import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.group.GroupCommand.PositionQuery;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;

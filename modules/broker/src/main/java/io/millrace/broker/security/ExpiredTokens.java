@@ -1,10 +1,10 @@
 package io.millrace.broker.security;
 
 import io.millrace.broker.request.EffectiveConfig;
+import io.millrace.config.DelegationTokenSettings;
 import io.millrace.metadata.controller.AccessCommand.DeleteExpiredTokens;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.model.Clock;
-import io.millrace.model.config.DelegationTokenSettings;
 import io.millrace.net.Loop;
 import io.millrace.quorum.Quorum;
 import java.time.Duration;

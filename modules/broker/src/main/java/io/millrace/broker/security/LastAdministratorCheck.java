@@ -1,6 +1,8 @@
 package io.millrace.broker.security;
 
 import io.millrace.broker.request.EffectiveConfig;
+import io.millrace.config.SaslSettings;
+import io.millrace.config.TlsSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.ScramUser;
@@ -9,8 +11,6 @@ import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclFilter;
 import io.millrace.model.access.AclSet;
 import io.millrace.model.access.ResourceType;
-import io.millrace.model.config.SaslSettings;
-import io.millrace.model.config.TlsSettings;
 import io.millrace.quorum.PeerAddresses;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.BrokerFixture;
+import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupCoordinatorConfig;
 import io.millrace.coordinator.group.GroupResponse;
@@ -14,7 +15,6 @@ import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.model.config.TopicSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

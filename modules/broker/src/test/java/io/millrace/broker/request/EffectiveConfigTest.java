@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.TestRequests;
 import io.millrace.broker.ThreeNodeImage;
+import io.millrace.config.ConfigSource;
+import io.millrace.config.DescribedSetting;
+import io.millrace.config.ServerSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
-import io.millrace.model.config.ConfigSource;
-import io.millrace.model.config.DescribedSetting;
-import io.millrace.model.config.ServerSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -2,8 +2,8 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.model.config.AccessSettings;
-import io.millrace.model.config.ConfigValues;
+import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -7,7 +7,7 @@ import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.NodeSettingChange;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.model.config.ServerSettings;
+import io.millrace.config.ServerSettings;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;

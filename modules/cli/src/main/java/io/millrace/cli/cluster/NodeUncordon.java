@@ -5,7 +5,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeSettingChange;
-import io.millrace.model.config.ServerSettings;
+import io.millrace.config.ServerSettings;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -5,7 +5,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.query.ConfigTarget;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
-import io.millrace.model.config.DeadLetterSettings;
+import io.millrace.config.DeadLetterSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.millrace.cli.dlq;
 
-import io.millrace.model.deadletter.Redrive;
+import io.millrace.client.deadletter.Redrive;
 import io.millrace.model.record.LogRecord;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.millrace.cli.dlq;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
-import io.millrace.model.deadletter.DeadLetterSelection;
+import io.millrace.client.deadletter.DeadLetterSelection;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -6,7 +6,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
-import io.millrace.model.deadletter.DeadLetter;
+import io.millrace.client.deadletter.DeadLetter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

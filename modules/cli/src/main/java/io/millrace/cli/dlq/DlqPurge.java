@@ -6,7 +6,7 @@ import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
-import io.millrace.model.deadletter.DeadLetterPurge;
+import io.millrace.client.deadletter.DeadLetterPurge;
 import java.util.HashMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;

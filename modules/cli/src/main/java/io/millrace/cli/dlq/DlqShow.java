@@ -6,7 +6,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.cli.records.RecordPrinter;
-import io.millrace.model.deadletter.DeadLetter;
+import io.millrace.client.deadletter.DeadLetter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.millrace.cli.dlq;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.model.deadletter.RedriveProgress;
+import io.millrace.client.deadletter.RedriveProgress;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;

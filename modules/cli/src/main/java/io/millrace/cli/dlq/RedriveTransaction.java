@@ -2,8 +2,8 @@ package io.millrace.cli.dlq;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.model.deadletter.Redrive;
-import io.millrace.model.deadletter.RedriveProgress;
+import io.millrace.client.deadletter.Redrive;
+import io.millrace.client.deadletter.RedriveProgress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.millrace.cli.dlq;
 
-import io.millrace.model.deadletter.DeadLetterOrigin;
+import io.millrace.client.deadletter.DeadLetterOrigin;
 import io.millrace.model.record.LogRecord;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.millrace.cli.query;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.model.config.AccessSettings;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.ConfigValues;
+import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ConfigValues;
 import java.util.HashMap;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -2,9 +2,9 @@ package io.millrace.cli.query;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ServerSettings;
 import io.millrace.model.LogDirStatus;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.ServerSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

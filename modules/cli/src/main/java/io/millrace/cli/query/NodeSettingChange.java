@@ -5,7 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.NodeRequest;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.model.config.ConfigKey;
+import io.millrace.config.ConfigKey;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

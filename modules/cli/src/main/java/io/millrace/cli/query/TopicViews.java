@@ -4,7 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.NodeRequest;
-import io.millrace.model.config.ViewSettings;
+import io.millrace.config.ViewSettings;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;

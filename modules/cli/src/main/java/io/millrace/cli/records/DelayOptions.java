@@ -4,7 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.model.config.TopicSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.model.record.DeliveryTime;
 import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;

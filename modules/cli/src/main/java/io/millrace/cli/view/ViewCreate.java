@@ -6,7 +6,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.query.TopicViews;
-import io.millrace.model.config.ViewSettings;
+import io.millrace.config.ViewSettings;
 import io.millrace.model.filter.HeaderFilter;
 import java.util.List;
 import java.util.Map;

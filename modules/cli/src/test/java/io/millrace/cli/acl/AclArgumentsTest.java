@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.config.ConfigValues;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.ResourceType;
-import io.millrace.model.config.ConfigValues;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

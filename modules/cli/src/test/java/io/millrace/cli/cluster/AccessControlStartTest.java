@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.model.config.ConfigValues;
+import io.millrace.config.ConfigValues;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

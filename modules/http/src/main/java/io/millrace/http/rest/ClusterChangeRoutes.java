@@ -1,8 +1,8 @@
 package io.millrace.http.rest;
 
+import io.millrace.config.ServerSettings;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
-import io.millrace.model.config.ServerSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

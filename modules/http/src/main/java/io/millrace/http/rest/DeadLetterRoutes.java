@@ -1,10 +1,10 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.deadletter.DeadLetter;
+import io.millrace.client.deadletter.DeadLetterCount;
+import io.millrace.client.deadletter.DeadLetterPurge;
+import io.millrace.client.deadletter.DeadLetterSelection;
 import io.millrace.metadata.image.ConfigResource;
-import io.millrace.model.deadletter.DeadLetter;
-import io.millrace.model.deadletter.DeadLetterCount;
-import io.millrace.model.deadletter.DeadLetterPurge;
-import io.millrace.model.deadletter.DeadLetterSelection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

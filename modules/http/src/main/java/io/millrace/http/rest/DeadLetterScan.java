@@ -1,8 +1,8 @@
 package io.millrace.http.rest;
 
-import io.millrace.model.deadletter.DeadLetter;
-import io.millrace.model.deadletter.DeadLetterStates;
-import io.millrace.model.deadletter.RedriveProgress;
+import io.millrace.client.deadletter.DeadLetter;
+import io.millrace.client.deadletter.DeadLetterStates;
+import io.millrace.client.deadletter.RedriveProgress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.millrace.http.rest;
 
+import io.millrace.config.ServerSettings;
 import io.millrace.model.LogDirStatus;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.wire.LogDirStatusField;
 import java.io.IOException;
 import java.util.Comparator;

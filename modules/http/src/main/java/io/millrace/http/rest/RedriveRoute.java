@@ -1,12 +1,12 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.deadletter.DeadLetter;
+import io.millrace.client.deadletter.DeadLetterOrigin;
+import io.millrace.client.deadletter.DeadLetterSelection;
+import io.millrace.client.deadletter.Redrive;
+import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.http.rest.CoordinatorRequests.Committed;
 import io.millrace.http.rest.TransactionalProducer.Target;
-import io.millrace.model.deadletter.DeadLetter;
-import io.millrace.model.deadletter.DeadLetterOrigin;
-import io.millrace.model.deadletter.DeadLetterSelection;
-import io.millrace.model.deadletter.Redrive;
-import io.millrace.model.deadletter.RedriveProgress;
 import io.millrace.model.record.LogRecord;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.millrace.http.rest;
 
+import io.millrace.config.ConfigSource;
 import io.millrace.metadata.image.ConfigResource;
-import io.millrace.model.config.ConfigSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

@@ -2,12 +2,12 @@ package io.millrace.http.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.config.ServerSettings;
 import io.millrace.http.rest.ClusterProblem.Kind;
 import io.millrace.http.rest.ClusterState.Quorum;
 import io.millrace.http.rest.NodeStatus.State;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.LogDirStatus;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.wire.LogDirStatusField;
 import java.util.ArrayList;
 import java.util.List;

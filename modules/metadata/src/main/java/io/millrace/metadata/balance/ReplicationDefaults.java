@@ -1,14 +1,14 @@
 package io.millrace.metadata.balance;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.CoordinatorSettings;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.placement.NodeSettings;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.CoordinatorSettings;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.TopicSettings;
 
 /// How many copies topics get that have no replication factor of their own.
 ///

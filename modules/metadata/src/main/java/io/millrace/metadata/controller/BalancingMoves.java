@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ReplicaCommand.MoveReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
 import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
@@ -13,7 +14,6 @@ import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,11 +1,11 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.Set;
 

@@ -1,5 +1,7 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
@@ -19,8 +21,6 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.InsertionOrdered;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

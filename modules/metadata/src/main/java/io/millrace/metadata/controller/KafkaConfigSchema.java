@@ -1,14 +1,14 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.GroupSettingRanges;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.SettingRegistry;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ConfigResource.Kind;
 import io.millrace.metadata.image.TopicNameRules;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.GroupSettingRanges;
-import io.millrace.model.config.ServerSettings;
-import io.millrace.model.config.SettingRegistry;
-import io.millrace.model.config.TopicSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,5 +1,9 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicDefaults;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ControllerResponse.AssignedNodeId;
 import io.millrace.metadata.controller.ControllerResponse.Done;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
@@ -18,10 +22,6 @@ import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
-import io.millrace.model.config.ConfigKey;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.TopicDefaults;
-import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
 import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
 import io.millrace.metadata.image.ClusterImage;
@@ -10,7 +11,6 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.metadata.placement.TargetSelection;
-import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ControllerResponse.CreatedTopic;
 import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
 import io.millrace.metadata.controller.ReplicaPlacement.Placed;
@@ -20,7 +21,6 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.InsertionOrdered;
-import io.millrace.model.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.ViewSettings;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.TopicView;
-import io.millrace.model.config.ViewSettings;
 import io.millrace.model.filter.HeaderFilter;
 import java.util.HashMap;
 import java.util.Map;

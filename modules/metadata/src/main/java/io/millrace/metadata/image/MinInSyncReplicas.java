@@ -1,6 +1,6 @@
 package io.millrace.metadata.image;
 
-import io.millrace.model.config.TopicSettings;
+import io.millrace.config.TopicSettings;
 import java.util.Map;
 
 /// Determines how many replicas of a partition must be in sync to accept produce requests with acks=all, and for

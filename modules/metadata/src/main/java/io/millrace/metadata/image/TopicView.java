@@ -1,6 +1,6 @@
 package io.millrace.metadata.image;
 
-import io.millrace.model.config.ViewSettings;
+import io.millrace.config.ViewSettings;
 import io.millrace.model.filter.HeaderFilter;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;

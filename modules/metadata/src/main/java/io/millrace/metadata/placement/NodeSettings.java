@@ -1,10 +1,10 @@
 package io.millrace.metadata.placement;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.ServerSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,9 +2,9 @@ package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.metadata.controller.ConfigSchema.ConfigError;
 import io.millrace.metadata.image.ConfigResource;
-import io.millrace.model.config.ConfigValues;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

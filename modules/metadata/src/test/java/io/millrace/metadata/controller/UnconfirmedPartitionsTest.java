@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
@@ -18,7 +19,6 @@ import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
-import io.millrace.model.config.TopicSettings;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;

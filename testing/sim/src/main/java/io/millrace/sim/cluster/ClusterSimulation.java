@@ -1,9 +1,9 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.model.config.CoordinatorSettings;
-import io.millrace.model.config.DerivedDefaults.HostResources;
-import io.millrace.model.config.LayeredServerConfig;
-import io.millrace.model.config.ServerSettings;
+import io.millrace.config.CoordinatorSettings;
+import io.millrace.config.DerivedDefaults.HostResources;
+import io.millrace.config.LayeredServerConfig;
+import io.millrace.config.ServerSettings;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.host.Host;

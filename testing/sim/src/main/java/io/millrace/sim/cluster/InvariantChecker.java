@@ -1,11 +1,11 @@
 package io.millrace.sim.cluster;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.PartitionId;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.sim.host.HostLoop;

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /// The simulated file threads of a process: a commit thread, a sync thread, and a pool of three. The duration of
 /// each task comes from [HostSpeed].
-final class HostFileIoExecutor implements FileIoExecutor {
+public final class HostFileIoExecutor implements FileIoExecutor {
 
     /// A thread that runs its tasks in order.
     private final class FileThread {

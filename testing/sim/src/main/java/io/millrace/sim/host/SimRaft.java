@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Randomness decides what Raft leaves open: which voter becomes a candidate first, whether votes are split, and
 /// which uncommitted entries survive a change of leader.
-final class SimRaft {
+public final class SimRaft {
 
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(50);
 

@@ -1,7 +1,7 @@
 package io.millrace.sim.scenario;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.disk.TransientDiskException;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.replica.ReadContext;
 import io.millrace.sim.InvariantViolation;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.millrace.sim.scenario;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.log.LogDirDependencies;
 import io.millrace.log.LogDirLimits;
 import io.millrace.log.LogDirectories;
@@ -11,7 +12,6 @@ import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.replica.AppendResult;
 import io.millrace.replica.BatchCodecs;

@@ -1,8 +1,8 @@
 package io.millrace.sim.scenario;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.model.config.ConfigValues;
-import io.millrace.model.config.TopicSettings;
 import io.millrace.sim.SimClock;
 import java.util.ArrayList;
 import java.util.List;

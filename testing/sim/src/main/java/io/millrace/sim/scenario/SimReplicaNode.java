@@ -1,5 +1,6 @@
 package io.millrace.sim.scenario;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.log.LogDirDependencies;
 import io.millrace.log.LogDirLimits;
 import io.millrace.log.LogDirectories;
@@ -10,7 +11,6 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Promise;
-import io.millrace.model.config.ConfigValues;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.net.Loop;

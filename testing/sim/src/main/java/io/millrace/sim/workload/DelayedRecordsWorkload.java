@@ -1,6 +1,6 @@
 package io.millrace.sim.workload;
 
-import io.millrace.model.config.TopicSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.sim.InvariantViolation;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.millrace.sim.workload;
 
 import io.millrace.checker.Event;
 import io.millrace.checker.RecordId;
-import io.millrace.model.config.TopicSettings;
+import io.millrace.config.TopicSettings;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;

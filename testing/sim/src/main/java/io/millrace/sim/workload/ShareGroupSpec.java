@@ -1,6 +1,6 @@
 package io.millrace.sim.workload;
 
-import io.millrace.model.config.GroupSettings;
+import io.millrace.config.GroupSettings;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.millrace.sim.workload;
 
-import io.millrace.model.config.TopicSettings;
+import io.millrace.config.TopicSettings;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SplittableRandom;

@@ -2,8 +2,8 @@ package io.millrace.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.model.config.DerivedDefaults.HostResources;
-import io.millrace.model.config.LayeredServerConfig;
+import io.millrace.config.DerivedDefaults.HostResources;
+import io.millrace.config.LayeredServerConfig;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.SimulationContext;

@@ -3,9 +3,9 @@ package io.millrace.sim.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.DerivedDefaults.HostResources;
+import io.millrace.config.LayeredServerConfig;
 import io.millrace.model.Promise;
-import io.millrace.model.config.DerivedDefaults.HostResources;
-import io.millrace.model.config.LayeredServerConfig;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.SimulationContext;

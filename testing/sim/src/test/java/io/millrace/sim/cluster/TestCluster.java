@@ -1,5 +1,8 @@
 package io.millrace.sim.cluster;
 
+import io.millrace.config.DerivedDefaults.HostResources;
+import io.millrace.config.LayeredServerConfig;
+import io.millrace.config.ServerSettings;
 import io.millrace.metadata.controller.TopicCommand.Assignment;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
@@ -7,9 +10,6 @@ import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.model.config.DerivedDefaults.HostResources;
-import io.millrace.model.config.LayeredServerConfig;
-import io.millrace.model.config.ServerSettings;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.Partition;

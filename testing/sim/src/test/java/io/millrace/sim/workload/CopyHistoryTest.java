@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.checker.Event;
 import io.millrace.checker.RecordId;
-import io.millrace.model.config.TopicSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.host.SimulationContext;
 import io.millrace.sim.workload.TopicHistory.RecordPosition;

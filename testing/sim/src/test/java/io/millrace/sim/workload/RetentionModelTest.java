@@ -3,7 +3,7 @@ package io.millrace.sim.workload;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.model.config.TopicSettings;
+import io.millrace.config.TopicSettings;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;

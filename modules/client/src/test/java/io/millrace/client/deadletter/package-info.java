@@ -1,0 +1,5 @@
+/// Tests of `client.deadletter`.
+@NullMarked
+package io.millrace.client.deadletter;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,69 @@
+package io.millrace.config;
+
+import io.millrace.model.access.AccessRules;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The settings for access control, under Kafka's names.
+public final class AccessSettings {
+
+    private static final String STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+
+    /// What Kafka 3 has for clusters with ZooKeeper. It has the same rules.
+    private static final String FORMER_AUTHORIZER = "kafka.security.authorizer.AclAuthorizer";
+
+    public static final ConfigKey<String> AUTHORIZER = ConfigKey.ofString("authorizer.class.name", "")
+            .doc("Turns on access control with ACLs: `" + STANDARD_AUTHORIZER
+                    + "`. Without it clients may do everything. Other classes cannot run here, so a node with one does "
+                    + "not start.");
+
+    public static final ConfigKey<String> SUPER_USERS = ConfigKey.ofString("super.users", "")
+            .doc("Users who may do everything, separated by semicolons, such as `User:anna;User:bill`.");
+
+    public static final ConfigKey<Boolean> OPEN_WITHOUT_ACL = ConfigKey.ofBoolean(
+                    "allow.everyone.if.no.acl.found", false)
+            .doc("Whether everybody may use a topic, group or other resource for which there is no ACL.");
+
+    public static final List<ConfigKey<?>> ALL = List.of(AUTHORIZER, SUPER_USERS, OPEN_WITHOUT_ACL);
+
+    private AccessSettings() {}
+
+    /// The rules for clients; null if there is no access control.
+    public static @Nullable AccessRules rules(ConfigValues values) {
+        if (values.get(AUTHORIZER).isEmpty()) return null;
+        return new AccessRules(parseUsers(values.get(SUPER_USERS)), values.get(OPEN_WITHOUT_ACL));
+    }
+
+    /// Why a node cannot control access with these settings; empty if it can.
+    ///
+    /// Not a limit on the values, because earlier releases accepted any text and did not use it. So it only
+    /// matters in a cluster that can have ACLs.
+    public static String problem(ConfigValues values) {
+        var authorizer = values.get(AUTHORIZER);
+        if (!Set.of("", STANDARD_AUTHORIZER, FORMER_AUTHORIZER).contains(authorizer))
+            return "%s: '%s' cannot run here; use %s, or leave it out to let every client do everything"
+                    .formatted(AUTHORIZER.name(), authorizer, STANDARD_AUTHORIZER);
+        for (var user : parseUsers(values.get(SUPER_USERS)))
+            if (!isPrincipal(user))
+                return "%s: '%s' must have a type, such as User:%s".formatted(SUPER_USERS.name(), user, user);
+        return "";
+    }
+
+    private static Set<String> parseUsers(String text) {
+        var users = new LinkedHashSet<String>();
+        Arrays.stream(text.split(";"))
+                .map(String::trim)
+                .filter(user -> !user.isEmpty())
+                .forEach(users::add);
+        return users;
+    }
+
+    /// A principal has a type and a name, such as `User:anna`.
+    private static boolean isPrincipal(String text) {
+        int colon = text.indexOf(':');
+        return colon > 0 && colon < text.length() - 1;
+    }
+}

@@ -1,0 +1,156 @@
+package io.millrace.config;
+
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+
+/// The settings of a group, under Kafka's names. Those of consumer groups apply to the consumer protocol
+/// (KIP-848), within the server's limits `group.consumer.min.*` and `group.consumer.max.*`, those of share groups
+/// (KIP-932) within `group.share.min.*` and `group.share.max.*`. Those of streams groups are validated and stored,
+/// but have no effect in this release.
+public final class GroupSettings {
+
+    private static final String SERVER_VALUE = "the server's value";
+
+    public static final ConfigKey<Integer> CONSUMER_ASSIGNMENT_MS = ConfigKey.ofInt(
+                    "consumer.assignment.interval.ms", 1_000)
+            .allow(v -> v >= 0, "0 or more milliseconds")
+            .doc("The minimum time between two assignments of the group."
+                    + " The default is group.consumer.assignment.interval.ms of the server.")
+            .derived(SERVER_VALUE);
+
+    public static final ConfigKey<Integer> CONSUMER_HEARTBEAT_MS = ConfigKey.ofInt(
+                    "consumer.heartbeat.interval.ms", 5_000)
+            .allow(v -> v >= 1, "1 or more milliseconds")
+            .doc("How often members send heartbeats."
+                    + " The default is group.consumer.heartbeat.interval.ms of the server.")
+            .derived(SERVER_VALUE);
+
+    public static final ConfigKey<Integer> CONSUMER_SESSION_MS = ConfigKey.ofInt("consumer.session.timeout.ms", 45_000)
+            .allow(v -> v >= 1, "1 or more milliseconds")
+            .doc("A member is removed if it sends no heartbeat for this long."
+                    + " The default is group.consumer.session.timeout.ms of the server.")
+            .derived(SERVER_VALUE);
+
+    public static final ConfigKey<Integer> SHARE_ASSIGNMENT_MS = ConfigKey.ofInt("share.assignment.interval.ms", 1_000)
+            .allow(v -> v >= 0, "0 or more milliseconds")
+            .doc("The minimum time between two assignments of the share group."
+                    + " The default is group.share.assignment.interval.ms of the server.")
+            .derived(SERVER_VALUE);
+
+    public static final ConfigKey<Integer> SHARE_HEARTBEAT_MS = ConfigKey.ofInt("share.heartbeat.interval.ms", 5_000)
+            .allow(v -> v >= 1, "1 or more milliseconds")
+            .doc("How often members of the share group send heartbeats."
+                    + " The default is group.share.heartbeat.interval.ms of the server.")
+            .derived(SERVER_VALUE);
+
+    public static final ConfigKey<Integer> SHARE_SESSION_MS = ConfigKey.ofInt("share.session.timeout.ms", 45_000)
+            .allow(v -> v >= 1, "1 or more milliseconds")
+            .doc("A member of the share group is removed if it sends no heartbeat for this long."
+                    + " The default is group.share.session.timeout.ms of the server.")
+            .derived(SERVER_VALUE);
+
+    public static final ConfigKey<String> SHARE_OFFSET_RESET = ConfigKey.ofString("share.auto.offset.reset", "latest")
+            .allow(GroupSettings::isOffsetReset, "latest, earliest or by_duration:PnDTnHnMn.nS")
+            .doc("Where a share group begins in a partition that it has not consumed before: with new records, with the"
+                    + " first one, or with those of this duration.");
+
+    public static final ConfigKey<String> SHARE_ISOLATION = ConfigKey.oneOf(
+                    "share.isolation.level", "read_uncommitted", "read_committed", "read_uncommitted")
+            .doc("Whether the members of a share group get records of transactions that are open or aborted.");
+
+    public static final ConfigKey<Integer> SHARE_DELIVERY_LIMIT = ConfigKey.ofInt("share.delivery.count.limit", 5)
+            .allow(v -> v >= 2, "2 or more")
+            .doc("A record that was delivered this often without success is not delivered again."
+                    + " The default is group.share.delivery.count.limit of the server.")
+            .derived(SERVER_VALUE);
+
+    public static final ConfigKey<Integer> SHARE_LOCK_MS = ConfigKey.ofInt("share.record.lock.duration.ms", 30_000)
+            .allow(v -> v >= 1_000, "1000 or more milliseconds")
+            .doc("For how long a member of a share group has a record. After that, another one can get it."
+                    + " The default is group.share.record.lock.duration.ms of the server.")
+            .derived(SERVER_VALUE);
+
+    public static final ConfigKey<Integer> SHARE_MAX_LOCKS = ConfigKey.ofInt("share.partition.max.record.locks", 2_000)
+            .allow(v -> v >= 100, "100 or more")
+            .doc("How many records of a partition may be delivered to a share group and not be finished."
+                    + " The default is group.share.partition.max.record.locks of the server.")
+            .derived(SERVER_VALUE);
+
+    public static final ConfigKey<Boolean> SHARE_RENEW = ConfigKey.ofBoolean("share.renew.acknowledge.enable", true)
+            .doc("Whether members of a share group may extend the time for which they have a record.");
+
+    public static final ConfigKey<String> SHARE_ORDER = ConfigKey.oneOf("share.order", "none", "none", "key")
+            .doc("With key, the records of one key go to one member of a share group at a time, in their order."
+                    + " Records of different keys are processed in parallel.");
+
+    public static final ConfigKey<Boolean> SHARE_PRIORITY = ConfigKey.ofBoolean("share.priority", false)
+            .doc(
+                    "Whether a share group gets records with a higher number in the header priority first, among those that"
+                            + " share.partition.max.record.locks allows to deliver.");
+
+    public static final ConfigKey<Duration> SHARE_BACKOFF = ConfigKey.ofMillis("share.retry.backoff.ms", Duration.ZERO)
+            .allow(v -> v.toMillis() >= 0, "0 or more milliseconds")
+            .doc("For how long a record is not delivered again to a share group after it was released or its lock has"
+                    + " expired. The time doubles with each delivery.");
+
+    public static final ConfigKey<Duration> SHARE_MAX_BACKOFF = ConfigKey.ofMillis(
+                    "share.retry.backoff.max.ms", Duration.ofMinutes(10))
+            .allow(v -> v.toMillis() >= 0, "0 or more milliseconds")
+            .doc("The longest time between two deliveries of a record to a share group.");
+
+    /// Every setting of a group.
+    public static final List<ConfigKey<?>> ALL = List.of(
+            CONSUMER_ASSIGNMENT_MS,
+            ConfigKey.ofBoolean("consumer.assignor.offload.enable", true).withoutEffect(),
+            CONSUMER_HEARTBEAT_MS,
+            CONSUMER_SESSION_MS,
+            DeadLetterSettings.COPY_RECORD,
+            DeadLetterSettings.TOPIC,
+            SHARE_ASSIGNMENT_MS,
+            ConfigKey.ofBoolean("share.assignor.offload.enable", true).withoutEffect(),
+            SHARE_OFFSET_RESET,
+            SHARE_DELIVERY_LIMIT,
+            SHARE_HEARTBEAT_MS,
+            SHARE_ISOLATION,
+            SHARE_MAX_LOCKS,
+            SHARE_LOCK_MS,
+            SHARE_RENEW,
+            SHARE_ORDER,
+            SHARE_PRIORITY,
+            SHARE_BACKOFF,
+            SHARE_MAX_BACKOFF,
+            SHARE_SESSION_MS,
+            ConfigKey.ofLong("streams.acceptable.recovery.lag", 10_000)
+                    .allow(v -> v >= 0, "0 or more")
+                    .withoutEffect(),
+            intAtLeast("streams.assignment.interval.ms", 1_000, 0),
+            ConfigKey.ofString("streams.assignor.name", "").withoutEffect(),
+            ConfigKey.ofBoolean("streams.assignor.offload.enable", true).withoutEffect(),
+            intAtLeast("streams.heartbeat.interval.ms", 5_000, 1),
+            intAtLeast("streams.initial.rebalance.delay.ms", 3_000, 0),
+            intAtLeast("streams.num.standby.replicas", 0, 0),
+            intAtLeast("streams.num.warmup.replicas", 2, 0),
+            ConfigKey.ofList("streams.rack.aware.assignment.tags", "").withoutEffect(),
+            intAtLeast("streams.session.timeout.ms", 45_000, 1),
+            intAtLeast("streams.task.offset.interval.ms", 60_000, 1));
+
+    private GroupSettings() {}
+
+    private static ConfigKey<Integer> intAtLeast(String name, int defaultValue, int min) {
+        var unit = name.endsWith(".ms") ? " milliseconds" : "";
+        return ConfigKey.ofInt(name, defaultValue)
+                .allow(v -> v >= min, min + " or more" + unit)
+                .withoutEffect();
+    }
+
+    private static boolean isOffsetReset(String text) {
+        if (text.equals("latest") || text.equals("earliest")) return true;
+        if (!text.startsWith("by_duration:")) return false;
+        try {
+            return !Duration.parse(text.substring("by_duration:".length())).isNegative();
+        } catch (DateTimeParseException e) {
+            return false; // the error message says what is allowed
+        }
+    }
+}

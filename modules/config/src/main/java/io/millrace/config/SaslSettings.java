@@ -1,0 +1,106 @@
+package io.millrace.config;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The settings for logins with SASL, under Kafka's names. They apply to all listeners with SASL. A name with the
+/// prefix `listener.name.NAME.` applies to that listener, and one with `listener.name.NAME.MECHANISM.` to that
+/// mechanism there, both in lower case.
+public final class SaslSettings {
+
+    public static final String PLAIN = "PLAIN";
+
+    public static final String OAUTHBEARER = "OAUTHBEARER";
+
+    /// What this release supports.
+    public static final List<String> SUPPORTED_MECHANISMS =
+            List.of("SCRAM-SHA-256", "SCRAM-SHA-512", PLAIN, OAUTHBEARER);
+
+    public static final ConfigKey<List<String>> MECHANISMS = ConfigKey.ofList(
+                    "sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512")
+            .allow(
+                    mechanisms -> !mechanisms.isEmpty() && SUPPORTED_MECHANISMS.containsAll(mechanisms),
+                    "any of SCRAM-SHA-256, SCRAM-SHA-512, PLAIN and OAUTHBEARER")
+            .doc("How clients can log in on listeners with SASL. PLAIN and OAUTHBEARER send secrets, so they need TLS.")
+            .differsFromKafka("GSSAPI, the default there, needs Kerberos");
+
+    public static final ConfigKey<Duration> MAX_SESSION = ConfigKey.ofMillis("connections.max.reauth.ms", Duration.ZERO)
+            .doc("After this time a client must log in again, which newer clients do by themselves; 0 for never."
+                    + " Tokens may expire sooner.");
+
+    public static final ConfigKey<String> JWKS_URL = ConfigKey.ofString("sasl.oauthbearer.jwks.endpoint.url", "")
+            .doc("Where the identity provider publishes the keys that sign its tokens: an https URL, or a file URL.");
+
+    public static final ConfigKey<Duration> JWKS_REFRESH = ConfigKey.ofMillis(
+                    "sasl.oauthbearer.jwks.endpoint.refresh.ms", Duration.ofHours(1))
+            .doc("How often these keys are read again. An unknown key is looked for sooner.");
+
+    public static final ConfigKey<String> TOKEN_ISSUER =
+            ConfigKey.ofString("sasl.oauthbearer.expected.issuer", "").doc("The issuer (`iss`) that tokens must have.");
+
+    public static final ConfigKey<List<String>> TOKEN_AUDIENCE = ConfigKey.ofList(
+                    "sasl.oauthbearer.expected.audience", "")
+            .doc("The audiences (`aud`) of which a token must have one.");
+
+    public static final ConfigKey<String> TOKEN_USER_CLAIM =
+            ConfigKey.ofString("sasl.oauthbearer.sub.claim.name", "sub").doc("The claim with the name of the user.");
+
+    public static final ConfigKey<Integer> TOKEN_CLOCK_SKEW = ConfigKey.ofInt("sasl.oauthbearer.clock.skew.seconds", 30)
+            .doc("By how much the clock of the identity provider may differ.");
+
+    public static final List<ConfigKey<?>> ALL = List.of(
+            MECHANISMS,
+            MAX_SESSION,
+            JWKS_URL,
+            JWKS_REFRESH,
+            TOKEN_ISSUER,
+            TOKEN_AUDIENCE,
+            TOKEN_USER_CLAIM,
+            TOKEN_CLOCK_SKEW);
+
+    /// The login module of one mechanism, as a line of a JAAS file. Only with a prefix, as in Kafka. For PLAIN,
+    /// its options `user_NAME="PASSWORD"` are users of the listener.
+    private static final ConfigKey<String> LOGIN_MODULE = ConfigKey.ofPassword("sasl.jaas.config");
+
+    private static final String LISTENER_PREFIX = "listener.name.";
+
+    private SaslSettings() {}
+
+    /// The value for one mechanism on one listener.
+    ///
+    /// @param listener the listener's name, in any case
+    public static <T> T get(ConfigValues values, String listener, String mechanism, ConfigKey<T> key) {
+        var own = key.withName(mechanismPrefix(listener, mechanism) + key.name());
+        return values.isSet(own.name()) ? values.get(own) : TlsSettings.get(values, listener, key);
+    }
+
+    /// The login module of PLAIN on one listener; empty if there is none.
+    public static String plainLoginModule(ConfigValues values, String listener) {
+        return values.get(LOGIN_MODULE.withName(mechanismPrefix(listener, PLAIN) + LOGIN_MODULE.name()));
+    }
+
+    /// Whether a server setting is about logins, of one listener or of all.
+    public static boolean includes(String serverSetting) {
+        return ALL.stream().anyMatch(key -> key.name().equals(serverSetting))
+                || ofOneListener(serverSetting).isPresent();
+    }
+
+    private static String mechanismPrefix(String listener, String mechanism) {
+        return LISTENER_PREFIX + (listener + "." + mechanism + ".").toLowerCase(Locale.ROOT);
+    }
+
+    /// The definition of a setting for one listener, or for one mechanism there; empty for other names, and for
+    /// login modules that have no effect here.
+    static Optional<ConfigKey<?>> ofOneListener(String name) {
+        if (!name.startsWith(LISTENER_PREFIX)) return Optional.empty();
+        if (name.endsWith(".plain." + LOGIN_MODULE.name())) return Optional.of(LOGIN_MODULE.withName(name));
+        return ALL.stream()
+                .filter(key ->
+                        name.length() > LISTENER_PREFIX.length() + key.name().length() + 1
+                                && name.endsWith("." + key.name()))
+                .<ConfigKey<?>>map(key -> key.withName(name))
+                .findFirst();
+    }
+}

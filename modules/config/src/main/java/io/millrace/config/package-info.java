@@ -1,0 +1,20 @@
+/// # config: settings
+///
+/// - Definitions: [ConfigKey] is one setting; [ServerSettings], [CoordinatorSettings], [TopicDefaults],
+///   [TopicSettings], [GroupSettings] and [ClientMetricsSettings] list them, mostly under Kafka's names
+/// - Lookup by name: [SettingRegistry] has these and all other names of Kafka
+/// - Startup: [StartupConfigReader] parses and validates files and flags to a [StartupConfig]
+/// - Values: [ConfigValues] has values in layers; [LayeredServerConfig] merges the startup configuration with
+///   dynamic settings, for DescribeConfigs too
+/// - Addresses: [Listeners], [HostPort]
+///
+/// What it is for:
+///
+/// - **Responsible for** names, types, ranges, defaults, the syntax of property files and addresses.
+/// - **Not responsible for** reading files or the metadata log; resolving or binding addresses.
+/// - **Used by** every module that has settings.
+/// - **Thread** all values are immutable; a [StartupConfigReader] belongs to one thread.
+@NullMarked
+package io.millrace.config;
+
+import org.jspecify.annotations.NullMarked;

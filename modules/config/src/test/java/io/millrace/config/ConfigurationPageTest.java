@@ -1,0 +1,158 @@
+package io.millrace.config;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/// Generates `docs/configuration.md` from the keys. If it is out of date, `mvn -pl model test
+/// -Dmillrace.docs.write=true` rewrites it.
+class ConfigurationPageTest {
+
+    private static final Path PAGE = Path.of("..", "..", "docs", "configuration.md");
+
+    @Test
+    void thePageIsUpToDate() throws IOException {
+        var now = page();
+        if (Boolean.getBoolean("millrace.docs.write")) Files.writeString(PAGE, now);
+        var there = Files.exists(PAGE) ? Files.readString(PAGE) : "";
+        assertEquals(
+                now, there, "docs/configuration.md is out of date; run: mvn -pl model test -Dmillrace.docs.write=true");
+    }
+
+    @Test
+    void everyServerAndTopicSettingIsDocumented() {
+        for (var of : List.of(SettingRegistry.Scope.SERVER, SettingRegistry.Scope.TOPIC))
+            for (var key : KafkaDefinitions.ours(of)) assertFalse(key.doc().isBlank(), key.name());
+    }
+
+    private static String page() {
+        var page = new StringBuilder("""
+                # Settings
+
+                Generated from the code by `mvn -pl model test -Dmillrace.docs.write=true`.
+
+                A server is configured by property files (`--config FILE`), `--set NAME=VALUE` and flags; later ones in
+                this list override earlier ones. Names are Kafka's where Kafka has the same setting. All other names of
+                Kafka 4.4 are accepted without effect and logged at startup; unknown names are rejected. Topic settings,
+                their server-wide defaults, and the settings for compaction and scrubbing can be changed at run time
+                through Kafka's admin API.
+
+                Values can come from elsewhere, with Kafka's config providers for environment variables, files and
+                directories. A reference that cannot be replaced is an error:
+
+                    config.providers=env
+                    config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider
+                    broker.rack=${env:ZONE}
+
+                If a default or an allowed range differs from Kafka's, the reason is in brackets. For a default, Kafka's
+                value comes first.
+
+                """);
+        Predicate<ConfigKey<?>> defaultsOfTopics = TopicDefaults.ALL::contains;
+        table(
+                page,
+                "Server settings",
+                SettingRegistry.Scope.SERVER,
+                defaultsOfTopics.negate().and(key -> key.documentation().hasEffect()));
+        page.append("""
+                `node.id` overrides `broker.id`, and `log.dirs` overrides `log.dir`. If other machines can reach a
+                listener without TLS or access control, the server starts only with `insecure.ok=true` (`--insecure`).
+                For `http.listen` alone, `http.insecure.ok=true` is enough.
+
+                """);
+        table(
+                page,
+                "Server-wide defaults of topic settings",
+                SettingRegistry.Scope.SERVER,
+                defaultsOfTopics.and(key -> key.documentation().hasEffect()));
+        table(
+                page,
+                "Topic settings",
+                SettingRegistry.Scope.TOPIC,
+                key -> key.documentation().hasEffect());
+        table(
+                page,
+                "Group settings",
+                SettingRegistry.Scope.GROUP,
+                key -> key.documentation().hasEffect());
+        page.append("""
+                A value outside the range of the server, such as `group.consumer.min.session.timeout.ms` to
+                `group.consumer.max.session.timeout.ms`, is rejected. This also applies to share and streams groups.
+
+                ## Settings without effect in this release
+
+                """);
+        kept(page, "Server", SettingRegistry.Scope.SERVER);
+        kept(page, "Topic", SettingRegistry.Scope.TOPIC);
+        kept(page, "Group", SettingRegistry.Scope.GROUP);
+        kept(page, "Client metrics subscription", SettingRegistry.Scope.CLIENT_METRICS);
+        return page.toString();
+    }
+
+    private static void table(
+            StringBuilder page, String title, SettingRegistry.Scope of, Predicate<ConfigKey<?>> which) {
+        page.append("## %s\n\n| Name | Type | Default | Allowed | Meaning |\n|---|---|---|---|---|\n".formatted(title));
+        KafkaDefinitions.ours(of).stream()
+                .filter(which)
+                .forEach(key -> page.append("| `%s` | %s | %s | %s | %s |\n"
+                        .formatted(
+                                key.name(),
+                                key.type().name().toLowerCase(java.util.Locale.ROOT),
+                                defaultOf(of, key),
+                                allowedBy(of, key),
+                                key.doc())));
+        page.append('\n');
+    }
+
+    private static void kept(StringBuilder page, String title, SettingRegistry.Scope of) {
+        var names = KafkaDefinitions.ours(of).stream()
+                .filter(key -> !key.documentation().hasEffect())
+                .map(key -> "`" + key.name() + "`")
+                .toList();
+        page.append(title).append(": ").append(String.join(", ", names)).append(".\n\n");
+    }
+
+    private static String defaultOf(SettingRegistry.Scope of, ConfigKey<?> key) {
+        var about = key.documentation();
+        var ours = about.derivation().isEmpty() ? shown(key.defaultText()) : about.derivation();
+        return hasKafkasDefault(of, key)
+                ? ours
+                : "%s [%s: %s]".formatted(ours, shown(kafkasDefault(of, key)), about.differenceFromKafka());
+    }
+
+    /// If the default is Kafka's, the reason explains the range.
+    private static String allowedBy(SettingRegistry.Scope of, ConfigKey<?> key) {
+        var reason = key.documentation().differenceFromKafka();
+        return reason.isEmpty() || !hasKafkasDefault(of, key) ? key.range() : "%s [%s]".formatted(key.range(), reason);
+    }
+
+    /// Where a default can be set in several units, Kafka has it under one of them only: that is no difference. A
+    /// derived default counts as Kafka's if no reason is given.
+    private static boolean hasKafkasDefault(SettingRegistry.Scope of, ConfigKey<?> key) {
+        if (!key.documentation().derivation().isEmpty())
+            return key.documentation().differenceFromKafka().isEmpty();
+        var kafkas = kafkasDefault(of, key);
+        boolean inOtherUnit = TopicDefaults.ALL.contains(key)
+                && (kafkas.isEmpty() || key.defaultText().isEmpty());
+        return inOtherUnit || kafkas.equals(key.defaultText());
+    }
+
+    private static String kafkasDefault(SettingRegistry.Scope of, ConfigKey<?> key) {
+        var kafka = KafkaDefinitions.of(of).get(key.name());
+        return kafka == null ? key.defaultText() : KafkaDefinitions.defaultText(kafka);
+    }
+
+    private static String shown(String text) {
+        if (text.isEmpty()) return "none";
+        boolean unlimited = List.of(Long.toString(Long.MAX_VALUE), Integer.toString(Integer.MAX_VALUE))
+                .contains(text);
+        if (unlimited) return "no limit";
+        return "`" + text + "`";
+    }
+}

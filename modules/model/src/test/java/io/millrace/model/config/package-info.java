@@ -1,5 +1,0 @@
-/// Tests of `model.config`.
-@NullMarked
-package io.millrace.model.config;
-
-import org.jspecify.annotations.NullMarked;
