@@ -15,7 +15,7 @@ import io.millrace.broker.share.ShareStateStore;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.config.ConfigValues;
 import io.millrace.coordinator.group.GroupCoordinatorConfig;
-import io.millrace.coordinator.share.ShareCoordinatorConfig;
+import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.log.LogDirDependencies;
 import io.millrace.log.LogDirLimits;

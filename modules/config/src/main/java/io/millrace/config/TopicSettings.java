@@ -1,6 +1,6 @@
 package io.millrace.config;
 
-import io.millrace.model.record.DeliveryTime;
+import io.millrace.model.record.DueTime;
 import java.time.Duration;
 import java.util.List;
 
@@ -129,7 +129,7 @@ public final class TopicSettings {
     /// Not a Kafka setting.
     public static final ConfigKey<Duration> DELIVERY_DELAY_MS = ConfigKey.ofMillis("delivery.delay.ms", Duration.ZERO)
             .allow(
-                    v -> !v.isNegative() && v.compareTo(DeliveryTime.MAX_DELAY) <= 0,
+                    v -> !v.isNegative() && v.compareTo(DueTime.MAX_DELAY) <= 0,
                     "between 0 and 315360000000 (10 years) milliseconds")
             .doc("With delivery.delay=on: the delay of records that have neither of its headers.");
 

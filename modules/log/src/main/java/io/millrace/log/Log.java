@@ -328,7 +328,7 @@ public final class Log {
 
     /// Deletes files that are no longer part of the log, after `file.delete.delay.ms`.
     void deleteLater(List<Path> files) {
-        DelayedFileDeletion.deleteLater(files, partitionDir, config);
+        DeferredFileDeletion.deleteLater(files, partitionDir, config);
     }
 
     /// Size of all segments, including bytes that are not written yet.

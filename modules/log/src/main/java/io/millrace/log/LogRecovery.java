@@ -351,7 +351,7 @@ final class LogRecovery {
         }
         // before anything is appended: segments that reappear after a power failure would seem to continue it
         partitionDir.disk().syncDirectory(partitionDir.path());
-        DelayedFileDeletion.deleteLater(deletedFiles, partitionDir, config);
+        DeferredFileDeletion.deleteLater(deletedFiles, partitionDir, config);
     }
 
     private Segment createSegment(long baseOffset) throws IOException {

@@ -88,6 +88,6 @@ final class LogStart {
         var files =
                 hasUnsyncedDeletions ? List.<Path>of() : components.segments().takeOldestRemovedFiles();
         hasUnsyncedDeletions = false;
-        DelayedFileDeletion.deleteAfterDirectorySync(files, partitionDir, config, () -> isFreeingSpace = false);
+        DeferredFileDeletion.deleteAfterDirectorySync(files, partitionDir, config, () -> isFreeingSpace = false);
     }
 }

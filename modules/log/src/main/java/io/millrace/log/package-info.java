@@ -39,7 +39,7 @@
 /// - [SparseIndex], [OffsetIndex], [TimeIndex], [RecentBatches], [BatchPosition]: where batches lie
 /// - [ClosedSegment], [SegmentView]: snapshots of a segment for other threads
 /// - [BatchCursor], [ResumableBatchCursor], [BatchHeaderReplay]: iterating over batches
-/// - [DelayedFileDeletion]: deleting files that may still be read
+/// - [DeferredFileDeletion]: deleting files that may still be read
 ///
 /// **Reading**
 /// - [LogReader], [LogReadResult], [LogSlice]: reads on the log's loop

@@ -4,7 +4,7 @@ import io.millrace.broker.ApiTable;
 import io.millrace.broker.BrokerContext;
 import io.millrace.broker.KafkaFrameHandler;
 import io.millrace.broker.SaslFrameHandler;
-import io.millrace.broker.delay.DelayedDelivery;
+import io.millrace.broker.delay.DelayRuntime;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.login.DelegationTokenSecrets;
 import io.millrace.broker.login.PasswordChecks;
@@ -12,11 +12,11 @@ import io.millrace.broker.login.SaslLogin;
 import io.millrace.broker.request.DiskUsage;
 import io.millrace.broker.request.EffectiveConfig;
 import io.millrace.broker.request.NodeSettingsCheck;
-import io.millrace.broker.security.ExpiredTokens;
+import io.millrace.broker.security.ExpiredTokenDeletion;
 import io.millrace.broker.share.ShareCoordinator;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.coordinator.group.GroupCoordinatorConfig;
-import io.millrace.coordinator.share.ShareCoordinatorConfig;
+import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.log.StoredPartition;
 import io.millrace.model.LoggerLevels;
@@ -57,7 +57,7 @@ public record BrokerRuntime(
         GroupCoordinator groups,
         TransactionCoordinator transactions,
         ShareCoordinator shares,
-        DelayedDelivery delays,
+        DelayRuntime delays,
         FrameHandler frameHandler,
         FrameHandler nodeFrameHandler,
         BiFunction<Supplier<SaslLogin.Settings>, PasswordChecks, FrameHandler> saslFrameHandlers,
@@ -100,7 +100,7 @@ public record BrokerRuntime(
         var shards = PartitionTasks.createShards(loops, context);
         var transactions = new TransactionCoordinator(context, shards, config.transactions());
         var shares = new ShareCoordinator(context, shards, config.shares());
-        var delays = new DelayedDelivery(context, shards, quorum, configs, config.idGenerator());
+        var delays = new DelayRuntime(context, shards, quorum, configs, config.idGenerator());
         var groups = new GroupCoordinator(context, shards, config.groups(), shares.stateStore());
         var apis = new ApiTable(new BrokerContext(
                 context,
@@ -127,7 +127,7 @@ public record BrokerRuntime(
         });
         PartitionTasks.startRetention(shards, config.retentionCheckInterval());
         PartitionTasks.startIdleFlush(shards);
-        new ExpiredTokens(quorum, configs, context.clock(), loops.getFirst()).start();
+        new ExpiredTokenDeletion(quorum, configs, context.clock(), loops.getFirst()).start();
         for (var directory : context.logDirectories().all()) {
             new CompactionScheduler(shards, context, directory).start();
             new ScrubScheduler(shards, context, directory).start();

@@ -18,7 +18,7 @@ public final class Main {
     public static void main(String[] args) throws InterruptedException {
         var command = List.of(args);
         int exitCode = run(command.isEmpty() ? command : command.subList(1, command.size()));
-        ConsoleLogProvider.flush();
+        StderrLogProvider.flush();
         System.exit(exitCode);
     }
 
@@ -30,7 +30,7 @@ public final class Main {
     /// @param options the arguments after `start`
     private static int run(List<String> options) throws InterruptedException {
         try {
-            ConsoleLogProvider.install();
+            StderrLogProvider.install();
             requireReadable(options);
             if (options.contains("--help") || options.contains("-h")) System.out.print(StartOptions.HELP);
             else if (options.equals(List.of("--train"))) AotTraining.run();
@@ -38,7 +38,7 @@ public final class Main {
             return 0;
         } catch (StartupException e) {
             LoggerFactory.getLogger(Main.class).debug("the node could not start", e);
-            ConsoleLogProvider.flush();
+            StderrLogProvider.flush();
             System.err.println("millrace: " + e.getMessage());
             return e.isUsage() ? 2 : 1;
         } catch (InvalidPathException e) {

@@ -17,7 +17,7 @@ import io.millrace.config.ShareGroupSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.group.ClusterView;
 import io.millrace.coordinator.group.GroupCoordinatorConfig;
-import io.millrace.coordinator.share.ShareCoordinatorConfig;
+import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.net.NetLimits;
 import io.millrace.rpc.ClusterKey;

@@ -68,7 +68,7 @@ final class StartCommand {
 
     private static void flushLog() {
         try {
-            ConsoleLogProvider.flush();
+            StderrLogProvider.flush();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // the process ends anyway
         }

@@ -21,7 +21,7 @@
 /// - Other nodes: `PeerNetwork`, `AdvertisedHost`, [ClusterPeers], `PeerChannels`, `PeerChannelPool`, `ResponseWait`.
 /// - Clients of the HTTP port: `RestApiStartup`, `HttpSessions`, `HttpSession`.
 /// - Partitions: [BrokerRuntime], `PartitionTasks`, `StrayPartitions`, `OldCopies`.
-/// - Logs and metrics: [ConsoleLogProvider], `ConsoleLoggers`, `ClusterMetrics`.
+/// - Logs and metrics: [StderrLogProvider], `StderrLoggers`, `ClusterMetrics`.
 /// - Ahead-of-time cache of the JVM: `AotTraining`, `AotTrainingClient`.
 ///
 /// Read `NodeServer` first, then `StartCommand`.

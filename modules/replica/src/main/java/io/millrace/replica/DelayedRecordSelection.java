@@ -1,7 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.model.record.BatchFilter;
-import io.millrace.model.record.DeliveryTime;
+import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import io.millrace.model.record.RecordBatch;
@@ -55,12 +55,12 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
 
     @Override
     public void accept(LogRecord record) {
-        switch (DeliveryTime.of(record, defaultDelayMs, nowMs)) {
-            case DeliveryTime.Now() -> kept.set(index);
-            case DeliveryTime.At(long timeMs) -> delayed.add(dueAt(record.copy(), Math.max(timeMs, nowMs)));
-            case DeliveryTime.Cancel() when isTransactional -> addError("a transaction cannot cancel records");
-            case DeliveryTime.Cancel() -> delayed.add(record.copy());
-            case DeliveryTime.Invalid(var reason) -> addError(reason);
+        switch (DueTime.of(record, defaultDelayMs, nowMs)) {
+            case DueTime.Now() -> kept.set(index);
+            case DueTime.At(long timeMs) -> delayed.add(dueAt(record.copy(), Math.max(timeMs, nowMs)));
+            case DueTime.Cancel() when isTransactional -> addError("a transaction cannot cancel records");
+            case DueTime.Cancel() -> delayed.add(record.copy());
+            case DueTime.Invalid(var reason) -> addError(reason);
         }
         index++;
     }
@@ -74,13 +74,13 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     private static LogRecord dueAt(LogRecord record, long timeMs) {
         var headers = new ArrayList<Header>(record.headers().size());
         for (var header : record.headers())
-            headers.add(header.key().equals(DeliveryTime.AFTER) ? dueHeader(timeMs) : header);
+            headers.add(header.key().equals(DueTime.AFTER) ? dueHeader(timeMs) : header);
         return new LogRecord(record.offset(), timeMs, record.key(), record.value(), List.copyOf(headers));
     }
 
     private static Header dueHeader(long timeMs) {
-        var text = DeliveryTime.format(timeMs).getBytes(StandardCharsets.UTF_8);
-        return new Header(DeliveryTime.AT, ByteBuffer.wrap(text));
+        var text = DueTime.format(timeMs).getBytes(StandardCharsets.UTF_8);
+        return new Header(DueTime.AT, ByteBuffer.wrap(text));
     }
 
     private BatchValidator.Invalid invalid() {

@@ -48,7 +48,7 @@ final class PartitionLifecycle {
     private final Loop loop;
     private final ShardContext context;
     private final LocalPartitions partitions;
-    private final MovedReplicas movedReplicas;
+    private final MovedReplicaDeletion movedReplicas;
     private final Supplier<ClusterImage> image;
     private final ShardReplication replication;
     private final DirectoryMoves directoryMoves;
@@ -63,7 +63,7 @@ final class PartitionLifecycle {
             Loop loop,
             ShardContext context,
             LocalPartitions partitions,
-            MovedReplicas movedReplicas,
+            MovedReplicaDeletion movedReplicas,
             Supplier<ClusterImage> image,
             Supplier<Shards> shards) {
         this.loop = loop;
@@ -196,7 +196,7 @@ final class PartitionLifecycle {
         else slot.completeWaiters(new LookupResult.Local(partition));
     }
 
-    /// Stops a partition of which this node is not a replica any more; [MovedReplicas] deletes its files.
+    /// Stops a partition of which this node is not a replica any more; [MovedReplicaDeletion] deletes its files.
     void stopReplica(PartitionSlot slot) {
         var partition = slot.partition;
         if (partition == null) return;

@@ -33,7 +33,7 @@ public final class Shard {
     private final ShardContext context;
     private final LeadershipCheck leadershipCheck;
     private final LocalPartitions localPartitions = new LocalPartitions();
-    private final MovedReplicas movedReplicas;
+    private final MovedReplicaDeletion movedReplicas;
     private final PartitionLifecycle lifecycle;
     private final TreeMap<Long, List<Promise<ClusterImage>>> imageWaiters = new TreeMap<>();
     private ClusterImage image = ClusterImage.EMPTY;
@@ -53,7 +53,8 @@ public final class Shard {
         this.loop = loop;
         this.context = context;
         this.leadershipCheck = new LeadershipCheck(context, loop);
-        this.movedReplicas = new MovedReplicas(loop, context, this::image, id -> localPartitions.find(id) != null);
+        this.movedReplicas =
+                new MovedReplicaDeletion(loop, context, this::image, id -> localPartitions.find(id) != null);
         this.lifecycle =
                 new PartitionLifecycle(loop, context, localPartitions, movedReplicas, this::image, this::shards);
     }

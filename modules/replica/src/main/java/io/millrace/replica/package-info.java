@@ -16,7 +16,7 @@
 /// - Records that are delivered later: [DelayedAppends], [DelayedRecords]
 /// - Views: [FilteredRead], [RecentSelections]
 /// - The partitions of one event loop: [Shard], [Shards], [LocalPartitions], [PartitionSlot],
-///   [PartitionLifecycle], [ShardContext], [ShardReplication], [MovedReplicas], [DirectoryMoves]
+///   [PartitionLifecycle], [ShardContext], [ShardReplication], [MovedReplicaDeletion], [DirectoryMoves]
 /// - Leading: [ReplicaRole], [PartitionLeadership], [LeaderState], [ReplicaProgress], [IsrUpdater]
 /// - Following: [FollowerState], [ReplicaFetchers], [ReplicaFetcher], [CatchUpThrottle], [FetchedBacklog],
 ///   [CorruptReplicas], [UnopenedReplicas]

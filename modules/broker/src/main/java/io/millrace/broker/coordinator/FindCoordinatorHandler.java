@@ -3,7 +3,7 @@ package io.millrace.broker.coordinator;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.AutoTopicCreator;
 import io.millrace.broker.request.RequestContext;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;

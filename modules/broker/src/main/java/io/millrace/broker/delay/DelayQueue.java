@@ -1,6 +1,6 @@
 package io.millrace.broker.delay;
 
-import io.millrace.broker.delay.DeliveryWriter.Outcome;
+import io.millrace.broker.delay.DueBatchWriter.Outcome;
 import io.millrace.broker.request.RecordRangeReader;
 import io.millrace.broker.request.RecordRangeReader.Chunk;
 import io.millrace.coordinator.delay.DelayLogEntry;
@@ -53,8 +53,8 @@ final class DelayQueue {
     private final Shard shard;
     private final Partition partition;
     private final RecordRangeReader reader;
-    private final DeliveryWriter writer;
-    private final DeliverySender sender;
+    private final DueBatchWriter writer;
+    private final DueBatchSender sender;
     private final Clock clock;
     private final Runnable onClosed;
     private final DelaySchedule schedule;
@@ -89,7 +89,7 @@ final class DelayQueue {
 
     /// What the queues of one event loop share.
     record Dependencies(
-            Shard shard, RecordRangeReader reader, DeliveryWriter writer, DueRecordMemory memory, Clock clock) {}
+            Shard shard, RecordRangeReader reader, DueBatchWriter writer, DueRecordMemory memory, Clock clock) {}
 
     /// @param onClosed runs when the queue ends, because another node leads the partition, or its log has failed
     DelayQueue(Dependencies dependencies, Partition partition, Runnable onClosed) {
@@ -97,7 +97,7 @@ final class DelayQueue {
         this.partition = partition;
         this.reader = dependencies.reader();
         this.writer = dependencies.writer();
-        this.sender = new DeliverySender(shard, partition, reader, writer);
+        this.sender = new DueBatchSender(shard, partition, reader, writer);
         this.clock = dependencies.clock();
         this.onClosed = onClosed;
         var topic = partition.id().topicId();

@@ -43,7 +43,7 @@ final class DelayQueues {
 
     private boolean isClosed;
 
-    DelayQueues(Shard shard, Shards shards, ShardContext context, DeliveryWriter writer) {
+    DelayQueues(Shard shard, Shards shards, ShardContext context, DueBatchWriter writer) {
         this.shard = shard;
         this.shards = shards;
         this.context = context;

@@ -6,7 +6,7 @@
 /// - **Responsible for** storing, reading, delivering and deleting delayed records.
 /// - **Not responsible for** which records are delayed (`replica`), and when which of them are delivered
 ///   (`coordinator`).
-/// - **Used by** `node`, which creates [DelayedDelivery].
+/// - **Used by** `node`, which creates [DelayRuntime].
 /// - **Thread** a [DelayQueue] belongs to the loop of its partition.
 ///
 /// Read [DelayQueue] first. [DelayQueues] starts and ends them.

@@ -2,7 +2,7 @@ package io.millrace.broker.delivery;
 
 import io.millrace.broker.share.DeadLetters.DeadRecords;
 import io.millrace.coordinator.delivery.InFlightRecords;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.OffsetRange;
 import io.millrace.replica.Shard;

@@ -1,7 +1,7 @@
 package io.millrace.broker.delivery;
 
 import io.millrace.coordinator.delivery.Acknowledgement;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;

@@ -4,7 +4,7 @@ import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.coordinator.delivery.Acknowledgement;
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.delivery.OrderedRecords;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;

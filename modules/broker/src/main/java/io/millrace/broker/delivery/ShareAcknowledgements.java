@@ -1,7 +1,7 @@
 package io.millrace.broker.delivery;
 
 import io.millrace.broker.request.RequestContext;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;

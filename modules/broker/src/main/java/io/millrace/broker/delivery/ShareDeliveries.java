@@ -1,6 +1,6 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.delivery.DelayedShareFetch.Outcome;
+import io.millrace.broker.delivery.WaitingShareFetch.Outcome;
 import io.millrace.broker.request.ApiHandler;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.delivery.AcquireOptions;
@@ -102,7 +102,7 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
         var options = new AcquireOptions(maxRecords, Math.max(1, request.batchSize()), isRecordLimit);
         var wanted = new AcquireRequest(session, options, allowedBytes);
         boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * partitions.size());
-        return new DelayedShareFetch(context, requests.deliveries(), session.group(), wanted, partitions)
+        return new WaitingShareFetch(context, requests.deliveries(), session.group(), wanted, partitions)
                 .start(mayWait ? request.maxWaitMs() : 0)
                 .flatMap(outcomes -> delayLastingRefusals(context, request, outcomes));
     }

@@ -1,6 +1,6 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.replica.Shard;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.delivery.DelayedShareFetch.Outcome;
+import io.millrace.broker.delivery.WaitingShareFetch.Outcome;
 import io.millrace.broker.request.LeaderHints;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.model.PartitionId;

@@ -1,7 +1,7 @@
 package io.millrace.broker.delivery;
 
 import io.millrace.broker.share.ShareStateStore.ReadResult;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.millrace.broker.delivery;
 
 import io.millrace.broker.share.ShareStateStore.ReadResult;
 import io.millrace.coordinator.delivery.InFlightRecords;
-import io.millrace.coordinator.share.SharePartition;
-import io.millrace.coordinator.share.ShareState;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.log.TimeLookup;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordReader;

@@ -2,7 +2,7 @@ package io.millrace.broker.delivery;
 
 import io.millrace.broker.share.ShareStateStore.Change;
 import io.millrace.coordinator.delivery.InFlightRecords;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@
 /// rules of [io.millrace.coordinator.delivery] and stores what they change. [PartitionDeliveries] has those of one
 /// event loop. A group may consume a view: then [VisibleRecords] selects what it gets of the partition. A request runs
 /// on the loop of its connection, and goes to the loops of its partitions
-/// ([DelayedShareFetch], [ShareAcknowledgements]).
+/// ([WaitingShareFetch], [ShareAcknowledgements]).
 @NullMarked
 package io.millrace.broker.delivery;
 

@@ -18,7 +18,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Fetch, versions 4 to 18. Resolves the fetch session (KIP-227), reads the partitions with [DelayedFetch], and
+/// Fetch, versions 4 to 18. Resolves the fetch session (KIP-227), reads the partitions with [WaitingFetch], and
 /// builds the response with [FetchResponseBuilder]. Fetches of followers go to [FollowerFetchHandler], but only on
 /// the listener between nodes: on other listeners, a request with a replica id is treated as a consumer's.
 ///
@@ -149,9 +149,9 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         int minResponseBytes = Math.clamp(request.minBytes(), 0, maxResponseBytes);
         var nearestReplica = new NearestReplica(context, request.rackId());
         boolean isReadCommitted = request.isolationLevel() == IsolationLevel.READ_COMMITTED.id();
-        var options = new DelayedFetch.Options(maxResponseBytes, minResponseBytes, isReadCommitted);
+        var options = new WaitingFetch.Options(maxResponseBytes, minResponseBytes, isReadCommitted);
         var rights = new ReadRights(context, positions);
-        var fetch = new DelayedFetch(context, shards, coldReads, rights.allowed(), options, nearestReplica);
+        var fetch = new WaitingFetch(context, shards, coldReads, rights.allowed(), options, nearestReplica);
         boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * positions.size());
         return fetch.start(mayWait ? request.maxWaitMs() : 0)
                 .map(outcomes -> FetchResponseBuilder.of(context, session, rights.apply(outcomes), isFull));

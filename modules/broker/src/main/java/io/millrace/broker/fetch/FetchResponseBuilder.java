@@ -1,6 +1,6 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.broker.fetch.DelayedFetch.Outcome;
+import io.millrace.broker.fetch.WaitingFetch.Outcome;
 import io.millrace.broker.request.LeaderHints;
 import io.millrace.broker.request.PartitionLookup;
 import io.millrace.broker.request.RequestContext;

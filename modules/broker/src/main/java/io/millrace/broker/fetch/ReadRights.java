@@ -1,7 +1,7 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.broker.fetch.DelayedFetch.Outcome;
 import io.millrace.broker.fetch.FetchSession.Position;
+import io.millrace.broker.fetch.WaitingFetch.Outcome;
 import io.millrace.broker.request.Access;
 import io.millrace.broker.request.RequestContext;
 import io.millrace.model.access.AclSet;

@@ -1,4 +1,4 @@
-/// The APIs that read records and look up offsets: Fetch for consumers ([DelayedFetch]) and followers
+/// The APIs that read records and look up offsets: Fetch for consumers ([WaitingFetch]) and followers
 /// ([FollowerFetchHandler]), ListOffsets, OffsetForLeaderEpoch.
 @NullMarked
 package io.millrace.broker.fetch;

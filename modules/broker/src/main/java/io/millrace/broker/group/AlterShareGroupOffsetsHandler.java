@@ -9,7 +9,7 @@ import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupResponse.Done;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.ShareGroupCommand.AddShareState;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import java.util.ArrayList;
 import java.util.Set;

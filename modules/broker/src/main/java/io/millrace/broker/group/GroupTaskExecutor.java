@@ -9,7 +9,7 @@ import io.millrace.coordinator.group.GroupTask;
 import io.millrace.coordinator.group.GroupTaskRunner;
 import io.millrace.coordinator.group.ShareGroupCommand.ShareStateCreated;
 import io.millrace.coordinator.group.ShareGroupCommand.ShareStateDeleted;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.statemachine.BackgroundTask;

@@ -10,7 +10,7 @@ import io.millrace.coordinator.group.GroupCommand.PositionQuery;
 import io.millrace.coordinator.group.GroupResponse;
 import io.millrace.coordinator.group.GroupResponse.PositionsFound;
 import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.retention.GroupPosition;

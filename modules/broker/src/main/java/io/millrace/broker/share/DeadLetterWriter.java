@@ -7,7 +7,7 @@ import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.broker.request.RecordRangeReader;
 import io.millrace.broker.request.RecordRangeReader.Chunk;
 import io.millrace.broker.share.DeadLetterTopics.Target;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Clock;
 import io.millrace.model.OffsetRange;

@@ -1,6 +1,6 @@
 package io.millrace.broker.share;
 
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;

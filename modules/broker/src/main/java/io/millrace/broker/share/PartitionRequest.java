@@ -1,6 +1,6 @@
 package io.millrace.broker.share;
 
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;

@@ -1,7 +1,7 @@
 package io.millrace.broker.share;
 
-import io.millrace.coordinator.share.SharePartition;
-import io.millrace.coordinator.share.ShareState;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.millrace.broker.share;
 
-import io.millrace.coordinator.share.DeleteRecordsTask;
-import io.millrace.coordinator.share.InspectLogTask;
-import io.millrace.coordinator.share.ShareCommand;
+import io.millrace.coordinator.sharestate.DeleteRecordsTask;
+import io.millrace.coordinator.sharestate.InspectLogTask;
+import io.millrace.coordinator.sharestate.ShareCommand;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.statemachine.BackgroundTask;

@@ -2,7 +2,7 @@ package io.millrace.broker.share;
 
 import io.millrace.broker.coordinator.BrokerClients;
 import io.millrace.broker.coordinator.CoordinatorLocation;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;

@@ -2,12 +2,12 @@ package io.millrace.broker.share;
 
 import io.millrace.broker.coordinator.GroupErrorMapping;
 import io.millrace.broker.request.RequestContext;
-import io.millrace.coordinator.share.ShareCommand;
-import io.millrace.coordinator.share.SharePartition;
-import io.millrace.coordinator.share.ShareResponse;
-import io.millrace.coordinator.share.ShareResponse.Done;
-import io.millrace.coordinator.share.ShareResponse.Found;
-import io.millrace.coordinator.share.ShareResponse.Refused;
+import io.millrace.coordinator.sharestate.ShareCommand;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareResponse;
+import io.millrace.coordinator.sharestate.ShareResponse.Done;
+import io.millrace.coordinator.sharestate.ShareResponse.Found;
+import io.millrace.coordinator.sharestate.ShareResponse.Refused;
 import io.millrace.model.Promise;
 import java.util.List;
 import java.util.function.Function;

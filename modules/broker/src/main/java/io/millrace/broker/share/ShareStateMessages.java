@@ -1,10 +1,10 @@
 package io.millrace.broker.share;
 
 import io.millrace.broker.share.ShareStateStore.Change;
-import io.millrace.coordinator.share.DeliveryState;
-import io.millrace.coordinator.share.SharePartition;
-import io.millrace.coordinator.share.ShareState;
-import io.millrace.coordinator.share.StateBatch;
+import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.HashMap;

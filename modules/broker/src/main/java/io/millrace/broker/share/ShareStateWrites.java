@@ -1,8 +1,8 @@
 package io.millrace.broker.share;
 
 import io.millrace.broker.share.ShareStateStore.Change;
-import io.millrace.coordinator.share.SharePartition;
-import io.millrace.coordinator.share.StateBatches;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.StateBatches;
 import io.millrace.model.Promise;
 import io.millrace.rpc.BrokerClient.Outcome;
 import java.util.ArrayDeque;

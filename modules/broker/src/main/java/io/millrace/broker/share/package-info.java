@@ -8,7 +8,7 @@
 ///   [ShareStateWrites] combines writes.
 /// - **Dead letters** [DeadLetters] copies records that could not be processed to another topic.
 ///
-/// Read [ShareStateStore] first. The rules are in `io.millrace.coordinator.share`, not here.
+/// Read [ShareStateStore] first. The rules are in `io.millrace.coordinator.sharestate`, not here.
 @NullMarked
 package io.millrace.broker.share;
 

@@ -1,9 +1,9 @@
 package io.millrace.broker.delivery;
 
 import io.millrace.broker.share.ShareStateStore;
-import io.millrace.coordinator.share.SharePartition;
-import io.millrace.coordinator.share.ShareState;
-import io.millrace.coordinator.share.StateBatch;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;

@@ -17,7 +17,7 @@ import io.millrace.broker.TestRequests;
 import io.millrace.broker.fetch.FetchHandler.SessionLimits;
 import io.millrace.broker.request.ColdReads;
 import io.millrace.broker.request.FileTaskRunner;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.disk.FileSlice;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

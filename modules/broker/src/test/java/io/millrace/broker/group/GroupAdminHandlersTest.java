@@ -9,7 +9,7 @@ import io.millrace.broker.TestRequests;
 import io.millrace.broker.coordinator.CoordinatorRuntime;
 import io.millrace.broker.coordinator.FindCoordinatorHandler;
 import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;

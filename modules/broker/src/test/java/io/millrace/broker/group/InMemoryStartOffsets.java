@@ -1,7 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.share.ShareStateStore;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import java.util.Collection;

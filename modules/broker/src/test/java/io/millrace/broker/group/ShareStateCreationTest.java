@@ -8,7 +8,7 @@ import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupTask;
 import io.millrace.coordinator.group.ShareGroupCommand.ShareStateCreated;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import java.io.IOException;

@@ -16,7 +16,7 @@ import io.millrace.coordinator.group.GroupCoordinatorConfig;
 import io.millrace.coordinator.group.GroupResponse.Committed;
 import io.millrace.coordinator.group.GroupResponse.Done;
 import io.millrace.coordinator.group.ShareGroupCommand.AddShareState;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;

@@ -16,7 +16,7 @@ import io.millrace.broker.request.MetadataBarrier;
 import io.millrace.broker.request.RecordRangeReader;
 import io.millrace.broker.request.RecordRangeReader.Chunk;
 import io.millrace.broker.share.DeadLetters.DeadRecords;
-import io.millrace.coordinator.share.SharePartition;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.TestRequests;
-import io.millrace.coordinator.share.InspectLogTask;
-import io.millrace.coordinator.share.ShareCommand.LogInspected;
+import io.millrace.coordinator.sharestate.InspectLogTask;
+import io.millrace.coordinator.sharestate.ShareCommand.LogInspected;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.PartitionId;

@@ -1,7 +1,7 @@
 package io.millrace.broker.share;
 
-import static io.millrace.coordinator.share.DeliveryState.ACKNOWLEDGED;
-import static io.millrace.coordinator.share.DeliveryState.AVAILABLE;
+import static io.millrace.coordinator.sharestate.DeliveryState.ACKNOWLEDGED;
+import static io.millrace.coordinator.sharestate.DeliveryState.AVAILABLE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,11 +11,11 @@ import io.millrace.broker.TestRequests;
 import io.millrace.broker.share.ShareStateStore.Change;
 import io.millrace.broker.share.ShareStateStore.ReadResult;
 import io.millrace.broker.share.ShareStateStore.SummaryResult;
-import io.millrace.coordinator.share.DeliveryState;
-import io.millrace.coordinator.share.ShareCoordinatorConfig;
-import io.millrace.coordinator.share.SharePartition;
-import io.millrace.coordinator.share.ShareState;
-import io.millrace.coordinator.share.StateBatch;
+import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;

@@ -5,7 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.config.TopicSettings;
-import io.millrace.model.record.DeliveryTime;
+import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -43,10 +43,10 @@ public final class DelayOptions {
     /// The header that delays a record.
     Header header() throws CommandException {
         if (delay != null && at != null) throw CommandException.usage("--delay and --at cannot be mixed");
-        var name = delay == null ? DeliveryTime.AT : DeliveryTime.AFTER;
+        var name = delay == null ? DueTime.AT : DueTime.AFTER;
         var value = (delay == null ? String.valueOf(at) : toMillis(delay)).getBytes(StandardCharsets.UTF_8);
         var record = new LogRecord(-1, -1, null, null, List.of(new LogRecord.Header(name, ByteBuffer.wrap(value))));
-        if (DeliveryTime.of(record, 0, System.currentTimeMillis()) instanceof DeliveryTime.Invalid(var reason))
+        if (DueTime.of(record, 0, System.currentTimeMillis()) instanceof DueTime.Invalid(var reason))
             throw CommandException.usage((delay == null ? "--at: " : "--delay: ") + reason);
         return new RecordHeader(name, value);
     }

@@ -10,7 +10,7 @@ import io.millrace.cli.command.MissingRights;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.records.DelayOptions;
 import io.millrace.model.access.Operation;
-import io.millrace.model.record.DeliveryTime;
+import io.millrace.model.record.DueTime;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -64,7 +64,7 @@ final class TopicCancelDelayed extends AdminCommand {
             var results = new ArrayList<Future<RecordMetadata>>();
             for (var partition : chosen) {
                 var record = new ProducerRecord<>(name, partition.partition(), key.getBytes(UTF_8), new byte[0]);
-                record.headers().add(DeliveryTime.CANCEL, new byte[0]);
+                record.headers().add(DueTime.CANCEL, new byte[0]);
                 results.add(producer.send(record));
             }
             for (var result : results) await(result);

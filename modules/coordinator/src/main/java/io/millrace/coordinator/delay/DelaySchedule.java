@@ -5,10 +5,10 @@ import io.millrace.coordinator.delay.DelayLogEntry.Delivered;
 import io.millrace.coordinator.delay.DelayLogEntry.Discarded;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
 import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
-import io.millrace.coordinator.delay.DeliveryTarget.DueRecord;
+import io.millrace.coordinator.delay.TargetPartition.DueRecord;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
-import io.millrace.model.record.DeliveryTime;
+import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,11 +50,11 @@ public final class DelaySchedule {
 
     private final EntrySequence entries = new EntrySequence();
     private final ChunkIndex chunks = new ChunkIndex();
-    private final DeliveryTargets targets = new DeliveryTargets();
+    private final TargetPartitions targets = new TargetPartitions();
     private final WaitingRecords waiting = new WaitingRecords(chunks, targets);
     private final LoadedRecords loaded;
     private final Discards discards = new Discards();
-    private final Deliveries deliveries;
+    private final DueBatches deliveries;
     private boolean isReplaying = true;
     private boolean mayOverlap;
 
@@ -65,7 +65,7 @@ public final class DelaySchedule {
     /// @param memory shared with other logs
     public DelaySchedule(long logId, DueRecordMemory memory) {
         this.loaded = new LoadedRecords(memory);
-        this.deliveries = new Deliveries(logId, loaded);
+        this.deliveries = new DueBatches(logId, loaded);
     }
 
     /// Gives back the [DueRecordMemory]. Nothing may be called afterwards.
@@ -121,7 +121,7 @@ public final class DelaySchedule {
         var target = targets.get(stored.target());
         var key = record.key();
         boolean isCancellation =
-                record.headers().stream().anyMatch(header -> header.key().equals(DeliveryTime.CANCEL));
+                record.headers().stream().anyMatch(header -> header.key().equals(DueTime.CANCEL));
         if (isCancellation && key != null) {
             // also if it was sent again: the next leader may not know the first one, and has to decide alike
             target.cancel(key, record.offset());
@@ -136,7 +136,7 @@ public final class DelaySchedule {
         if (original != record.offset()) waiting.remove(target, original);
     }
 
-    private void addWaiting(DeliveryTarget target, LogRecord record, long nowMs) {
+    private void addWaiting(TargetPartition target, LogRecord record, long nowMs) {
         boolean isInTransaction = entries.stored().source().isTransactional();
         chunks.addWaiting(record.offset(), isInTransaction);
         target.waiting++;
@@ -146,14 +146,14 @@ public final class DelaySchedule {
     }
 
     /// Whether the record is in memory now.
-    private boolean loadIfDue(DeliveryTarget target, DueRecord due, long nowMs) {
+    private boolean loadIfDue(TargetPartition target, DueRecord due, long nowMs) {
         if (!loaded.takes(nextAttemptMs(target, due) - nowMs)) return false;
         loaded.add(target, due);
         chunks.setLoaded(due.offset(), true);
         return true;
     }
 
-    private static long nextAttemptMs(DeliveryTarget target, DueRecord due) {
+    private static long nextAttemptMs(TargetPartition target, DueRecord due) {
         return Math.max(due.record().timestampMs(), target.batches.pausedUntilMs());
     }
 

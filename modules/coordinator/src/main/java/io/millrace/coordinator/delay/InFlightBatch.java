@@ -20,7 +20,7 @@ final class InFlightBatch {
         SENT
     }
 
-    final DeliveryTarget target;
+    final TargetPartition target;
 
     /// When its first record was due, or later.
     final long dueMs;
@@ -29,7 +29,7 @@ final class InFlightBatch {
 
     private Delivery delivery;
 
-    InFlightBatch(DeliveryTarget target, Delivered entry, @Nullable List<LogRecord> records, long dueMs) {
+    InFlightBatch(TargetPartition target, Delivered entry, @Nullable List<LogRecord> records, long dueMs) {
         this.target = target;
         this.dueMs = dueMs;
         this.delivery = new Delivery(-1, entry, records, target.codec);

@@ -1,6 +1,6 @@
 package io.millrace.coordinator.delay;
 
-import io.millrace.coordinator.delay.DeliveryTarget.DueRecord;
+import io.millrace.coordinator.delay.TargetPartition.DueRecord;
 import io.millrace.model.record.LogRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -33,8 +33,8 @@ final class LoadedRecords {
     private static final long MAX_BATCH_BYTES = 1 << 20;
 
     /// The partitions for which records are loaded, by the time when the first one is due.
-    private final TreeSet<DeliveryTarget> targets =
-            new TreeSet<>(Comparator.comparingLong((DeliveryTarget target) -> target.firstDueMs)
+    private final TreeSet<TargetPartition> targets =
+            new TreeSet<>(Comparator.comparingLong((TargetPartition target) -> target.firstDueMs)
                     .thenComparingLong(target -> target.number));
 
     private final DueRecordMemory memory;
@@ -73,7 +73,7 @@ final class LoadedRecords {
         return memory.usedPart() >= 1;
     }
 
-    void add(DeliveryTarget target, DueRecord due) {
+    void add(TargetPartition target, DueRecord due) {
         use(sizeOf(due.record()));
         boolean isFirst = due.record().timestampMs() < target.firstDueMs;
         if (isFirst) targets.remove(target);
@@ -82,14 +82,14 @@ final class LoadedRecords {
     }
 
     /// Must follow each change of the first record, before which the partition must be removed from [#targets].
-    private void addByTime(DeliveryTarget target) {
+    private void addByTime(TargetPartition target) {
         var first = target.due.peek();
         target.firstDueMs = first == null ? LogChunk.NEVER : first.record().timestampMs();
         if (first != null) targets.add(target);
     }
 
     /// Removes the records of a partition to which the condition applies.
-    void removeIf(DeliveryTarget target, Predicate<DueRecord> condition, Consumer<DueRecord> onRemoved) {
+    void removeIf(TargetPartition target, Predicate<DueRecord> condition, Consumer<DueRecord> onRemoved) {
         if (target.due.isEmpty()) return;
         targets.remove(target);
         target.due.removeIf(due -> {
@@ -102,7 +102,7 @@ final class LoadedRecords {
     }
 
     /// The records for the next batch, in their order. They count until they are [released][#release].
-    List<DueRecord> take(DeliveryTarget target, long nowMs) {
+    List<DueRecord> take(TargetPartition target, long nowMs) {
         var taken = new ArrayList<DueRecord>();
         long bytes = 0;
         targets.remove(target);
@@ -122,8 +122,8 @@ final class LoadedRecords {
     }
 
     /// The partitions with a record that is due, the earliest first.
-    List<DeliveryTarget> dueTargets(long nowMs) {
-        var found = new ArrayList<DeliveryTarget>();
+    List<TargetPartition> dueTargets(long nowMs) {
+        var found = new ArrayList<TargetPartition>();
         for (var target : targets) {
             if (target.firstDueMs > nowMs) break;
             found.add(target);

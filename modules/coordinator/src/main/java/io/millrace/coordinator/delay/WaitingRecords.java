@@ -4,7 +4,7 @@ import io.millrace.coordinator.delay.DelayLogEntry.ReplacedRecord;
 import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
 import io.millrace.coordinator.delay.DelaySchedule.MovedRecords;
-import io.millrace.coordinator.delay.DeliveryTarget.DueRecord;
+import io.millrace.coordinator.delay.TargetPartition.DueRecord;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.LogRecord;
 import java.util.ArrayList;
@@ -15,24 +15,24 @@ import java.util.List;
 final class WaitingRecords {
 
     private final ChunkIndex chunks;
-    private final DeliveryTargets targets;
+    private final TargetPartitions targets;
 
-    WaitingRecords(ChunkIndex chunks, DeliveryTargets targets) {
+    WaitingRecords(ChunkIndex chunks, TargetPartitions targets) {
         this.chunks = chunks;
         this.targets = targets;
     }
 
     /// The record does not wait any more, if it did.
-    void remove(DeliveryTarget target, long offset) {
+    void remove(TargetPartition target, long offset) {
         if (chunks.remove(offset)) target.waiting--;
     }
 
-    void remove(DeliveryTarget target, OffsetRange offsets) {
+    void remove(TargetPartition target, OffsetRange offsets) {
         for (long offset = offsets.first(); offset < offsets.end(); offset++) remove(target, offset);
     }
 
     interface Visitor {
-        void visit(DeliveryTarget target, DueRecord record);
+        void visit(TargetPartition target, DueRecord record);
     }
 
     /// Visits the records that can be loaded, and removes those that were cancelled.
@@ -53,7 +53,7 @@ final class WaitingRecords {
     ///
     /// @param part all records of a part of the log
     List<MovedRecords> copy(List<LogRecord> part) {
-        var byTarget = new LinkedHashMap<DeliveryTarget, List<DueRecord>>();
+        var byTarget = new LinkedHashMap<TargetPartition, List<DueRecord>>();
         forEach(
                 part,
                 (target, record) ->

@@ -5,8 +5,8 @@
 /// - [DelayLogEntry] is what the log contains, [DelayLogCodec] its format, and [EntrySequence] finds the entries
 ///   in it
 /// - [DelaySchedule] knows which records wait, and decides what is read, delivered, moved and deleted
-/// - [LogChunk] is a part of the log, [DeliveryTarget] a partition to which records are delivered
-/// - [WaitingRecords] are in the log only, [LoadedRecords] in memory, and [Deliveries] on their way to the topics
+/// - [LogChunk] is a part of the log, [TargetPartition] a partition to which records are delivered
+/// - [WaitingRecords] are in the log only, [LoadedRecords] in memory, and [DueBatches] on their way to the topics
 ///
 /// What it is for:
 ///

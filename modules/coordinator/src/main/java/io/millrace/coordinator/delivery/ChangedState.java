@@ -1,6 +1,6 @@
 package io.millrace.coordinator.delivery;
 
-import io.millrace.coordinator.share.StateBatch;
+import io.millrace.coordinator.sharestate.StateBatch;
 import java.util.List;
 
 /// What of the state of a share group in a partition has to be stored.

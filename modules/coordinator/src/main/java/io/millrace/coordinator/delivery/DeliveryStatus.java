@@ -1,6 +1,6 @@
 package io.millrace.coordinator.delivery;
 
-import io.millrace.coordinator.share.DeliveryState;
+import io.millrace.coordinator.sharestate.DeliveryState;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a record for one share group.

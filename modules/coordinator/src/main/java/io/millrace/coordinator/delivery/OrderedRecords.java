@@ -1,6 +1,6 @@
 package io.millrace.coordinator.delivery;
 
-import io.millrace.coordinator.share.DeliveryState;
+import io.millrace.coordinator.sharestate.DeliveryState;
 import io.millrace.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.HashMap;

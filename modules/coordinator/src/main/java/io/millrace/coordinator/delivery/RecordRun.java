@@ -1,7 +1,7 @@
 package io.millrace.coordinator.delivery;
 
-import io.millrace.coordinator.share.DeliveryState;
-import io.millrace.coordinator.share.StateBatch;
+import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
 import org.jspecify.annotations.Nullable;
 

@@ -287,7 +287,7 @@ class DelayScheduleTest extends DelayLogTest {
 
     @Test
     void aPartitionWithoutDelayedRecordsTakesNoMemory() {
-        var targets = new DeliveryTargets();
+        var targets = new TargetPartitions();
         var orders = targets.get(ORDERS);
         var source = new SourceBatch(5, (short) 0, 0, false, 0);
         assertTrue(orders.accept(new Stored(ORDERS, 1, source, 1, List.of()), NOW));

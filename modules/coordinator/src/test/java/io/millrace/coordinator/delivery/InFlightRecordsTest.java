@@ -8,8 +8,8 @@ import static io.millrace.coordinator.delivery.AcknowledgeType.RENEW;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.millrace.coordinator.share.DeliveryState;
-import io.millrace.coordinator.share.StateBatch;
+import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

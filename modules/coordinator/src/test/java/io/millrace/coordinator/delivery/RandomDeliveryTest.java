@@ -3,8 +3,8 @@ package io.millrace.coordinator.delivery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.coordinator.share.DeliveryState;
-import io.millrace.coordinator.share.StateBatch;
+import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -6,7 +6,7 @@
 /// - [BatchParser] splits untrusted bytes into validated batches
 /// - [BatchBuilder] builds small uncompressed batches
 /// - [OneTimeProducers] are the producer ids of requests that may be repeated
-/// - [DeliveryTime] reads the headers of records that are delivered later; [DelayProducers] are the producers that
+/// - [DueTime] reads the headers of records that are delivered later; [DelayProducers] are the producers that
 ///   write them to their topics then
 /// - [TransactionMarker] is the content of a control batch
 /// - [RecordScanner] checks the records of a batch without making objects of them

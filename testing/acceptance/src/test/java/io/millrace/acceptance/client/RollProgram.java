@@ -22,7 +22,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 /// to restart; default: all). A member is restarted when the previous one has its share of the partitions again.
 ///
 /// Prints `settled <ms>` when all members have their share, `restarted <ms>` for each restarted member that has
-/// its share again, and at the end [DeliveryDelays#results] and `done`.
+/// its share again, and at the end [ConsumerLatencies#results] and `done`.
 public final class RollProgram {
 
     private static final long PRODUCE_INTERVAL_NS = 100_000_000;
@@ -31,14 +31,14 @@ public final class RollProgram {
     private final Args args;
     private final String topic;
     private final int partitions;
-    private final DeliveryDelays arrivals;
+    private final ConsumerLatencies arrivals;
     private final List<Member> members = new ArrayList<>();
 
     private RollProgram(Args args) {
         this.args = args;
         this.topic = args.text("topic");
         this.partitions = Integer.parseInt(args.text("partitions"));
-        this.arrivals = new DeliveryDelays(partitions);
+        this.arrivals = new ConsumerLatencies(partitions);
     }
 
     public static void main(String[] arguments) throws Exception {

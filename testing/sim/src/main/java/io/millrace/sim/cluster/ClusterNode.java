@@ -11,7 +11,7 @@ import io.millrace.config.LayeredServerConfig;
 import io.millrace.config.ServerSettings;
 import io.millrace.coordinator.group.ClusterView;
 import io.millrace.coordinator.group.GroupCoordinatorConfig;
-import io.millrace.coordinator.share.ShareCoordinatorConfig;
+import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.log.LogDirDependencies;
 import io.millrace.log.LogDirLimits;

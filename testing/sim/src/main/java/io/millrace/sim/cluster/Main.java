@@ -1,6 +1,6 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.node.ConsoleLogProvider;
+import io.millrace.node.StderrLogProvider;
 import io.millrace.sim.InvariantViolation;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -115,7 +115,7 @@ public final class Main {
     private static int runSeed(ClusterScenario scenario, long seed) {
         try {
             var simulation = new ClusterSimulation(scenario, seed, System.out::println);
-            ConsoleLogProvider.setLinePrefix(simulation::timeAndHost);
+            StderrLogProvider.setLinePrefix(simulation::timeAndHost);
             simulation.run();
             System.out.println("no violations found");
             return 0;

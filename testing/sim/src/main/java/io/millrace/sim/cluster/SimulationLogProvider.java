@@ -1,6 +1,6 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.node.ConsoleLogProvider;
+import io.millrace.node.StderrLogProvider;
 import io.millrace.sim.host.SimulationContext;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.ILoggerFactory;
@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLoggerFactory;
 
 /// The SLF4J provider of simulations. It makes a run fail when a node logs an unexpected exception; see
-/// [SimulationLogger]. If a level is set, [ConsoleLogProvider] also prints the log lines.
-public final class SimulationLogProvider extends ConsoleLogProvider {
+/// [SimulationLogger]. If a level is set, [StderrLogProvider] also prints the log lines.
+public final class SimulationLogProvider extends StderrLogProvider {
 
     private static final String LEVEL_PROPERTY = "millrace.log.level";
 

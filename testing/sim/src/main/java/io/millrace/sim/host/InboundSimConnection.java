@@ -121,7 +121,7 @@ final class InboundSimConnection implements Connection, SimConnection.End {
     private void markClosed() {
         isClosed = true;
         handler.onClosed(this);
-        for (var response : pendingResponses) response.thenAccept(DeliveredFrame::release);
+        for (var response : pendingResponses) response.thenAccept(SimFrame::release);
         pendingResponses.clear();
     }
 
@@ -137,7 +137,7 @@ final class InboundSimConnection implements Connection, SimConnection.End {
             close("a frame of %d bytes".formatted(frame.length));
             return;
         }
-        var request = new DeliveredFrame(frame);
+        var request = new SimFrame(frame);
         try {
             var response = handler.onFrame(this, request);
             pendingResponses.add(response);
@@ -155,7 +155,7 @@ final class InboundSimConnection implements Connection, SimConnection.End {
             var response = pendingResponses.remove().value();
             if (response.equals(OutboundFrame.NONE)) continue;
             try {
-                connection.send(process, DeliveredFrame.contentOf(response));
+                connection.send(process, SimFrame.contentOf(response));
             } catch (IOException e) {
                 close("an answer cannot be read: " + e.getMessage());
             }

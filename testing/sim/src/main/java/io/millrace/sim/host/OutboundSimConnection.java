@@ -73,12 +73,12 @@ final class OutboundSimConnection implements OutboundConnection, SimConnection.E
     @Override
     public void send(OutboundFrame frame) {
         if (isClosed) {
-            DeliveredFrame.release(frame);
+            SimFrame.release(frame);
             return;
         }
         if (connection == null) throw new IllegalStateException("the connection is not established yet");
         try {
-            connection.send(process, DeliveredFrame.contentOf(frame));
+            connection.send(process, SimFrame.contentOf(frame));
         } catch (IOException e) {
             throw new InvariantViolation("R1", "a request cannot be read: " + e, e);
         }
@@ -128,7 +128,7 @@ final class OutboundSimConnection implements OutboundConnection, SimConnection.E
             close("a frame of %d bytes".formatted(frame.length));
             return;
         }
-        handler.onFrame(new DeliveredFrame(frame));
+        handler.onFrame(new SimFrame(frame));
     }
 
     @Override

@@ -27,7 +27,7 @@ public final class SimKafkaClient {
     private final String rack;
     private final Map<InetSocketAddress, KafkaClientConnection> connections = new HashMap<>();
     private final ClientMetadata metadata;
-    private @Nullable DelayedRequests delayedRequests;
+    private @Nullable LateRequests delayedRequests;
 
     /// @param host  a host without a process
     /// @param nodes the bootstrap servers
@@ -74,7 +74,7 @@ public final class SimKafkaClient {
 
     /// From now on, delays some requests of these APIs.
     void delayRequests(Set<ApiKeys> apis) {
-        delayedRequests = new DelayedRequests(process, apis);
+        delayedRequests = new LateRequests(process, apis);
     }
 
     List<InetSocketAddress> nodes() {

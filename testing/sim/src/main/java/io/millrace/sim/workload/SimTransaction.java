@@ -160,7 +160,7 @@ final class SimTransaction {
         var client = producer.client();
         if (parts.isEmpty() || id != identity.producerId() || client.random().nextInt(REPEATS_ONE_IN) > 0) return;
         var part = parts.get(client.random().nextInt(parts.size()));
-        new DelayedTxnMarker(client, part.topic(), part.partition(), id, epoch, commit).send();
+        new LateTxnMarker(client, part.topic(), part.partition(), id, epoch, commit).send();
     }
 
     /// Sends EndTxn once more, with the same result or the opposite one (T7).

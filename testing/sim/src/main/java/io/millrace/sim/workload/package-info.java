@@ -14,7 +14,7 @@
 ///
 /// - Framework: [Workload], [Workloads], [WorkloadContext], [TopicWorkload], [PeriodicWorkload].
 /// - Client: [SimKafkaClient], [KafkaClientConnection], [ClientMetadata], [CoordinatorLocator],
-///   [RetriableErrors], [DelayedRequests].
+///   [RetriableErrors], [LateRequests].
 /// - Produce: [ProduceWorkload], [NonIdempotentProduceWorkload], [PartitionProducer], [RecordWriter],
 ///   [SimProducerId].
 /// - Consume: [ConsumeWorkload], [PartitionCursor], [LeaderEpochCheck], [ReadCommittedFilter].
@@ -23,7 +23,7 @@
 /// - Share groups: [ShareTopicWorkload], [ShareGroupSpec], [ShareGroupAdmin], [ShareGroupWorkload], [SimShareMember],
 ///   [SimShareSession], [ShareFetchBuilder], [ShareAcknowledgement], [ShareExchange], [ShareDelivery].
 /// - Transactions: [BankWorkload], [TransferClient], [TxnProducer], [SimTransaction], [TransactionPart],
-///   [DelayedTxnMarker], [OpenTransactionsWorkload].
+///   [LateTxnMarker], [OpenTransactionsWorkload].
 /// - Exactly-once copies: [CopyTopicWorkload], [TransactionalCopier], [TxnOffsetCommit].
 /// - Topics: [TopicAdmin], [TopicSpec], [AlterTopicWorkload], [TopicConfigWorkload], [DeleteRecordsWorkload],
 ///   [RecreateTopicWorkload], [ReassignmentWorkload].

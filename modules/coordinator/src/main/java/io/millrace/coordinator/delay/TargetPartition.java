@@ -1,0 +1,134 @@
+package io.millrace.coordinator.delay;
+
+import io.millrace.coordinator.delay.DelayLogEntry.Stored;
+import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
+import io.millrace.coordinator.delay.OpenTransactions.OpenBatch;
+import io.millrace.model.PartitionId;
+import io.millrace.model.record.LogRecord;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+
+/// A partition to which delayed records are delivered: those that are due soon, and what decides whether records
+/// are delivered at all.
+final class TargetPartition {
+
+    /// Repeated batches are recognized for the producers that wrote last. Any other one would have to repeat a much
+    /// older request.
+    private static final int MAX_PRODUCERS = 2_000;
+
+    /// A record in memory.
+    ///
+    /// @param arrival orders the records that are due at the same time
+    record DueRecord(long arrival, LogRecord record) {
+
+        static final Comparator<DueRecord> ORDER = Comparator.comparingLong(
+                        (DueRecord due) -> due.record().timestampMs())
+                .thenComparingLong(DueRecord::arrival);
+
+        long offset() {
+            return record.offset();
+        }
+    }
+
+    final PartitionId id;
+
+    /// Identifies it in this log.
+    final long number;
+
+    /// Changed only by [LoadedRecords], as is the time of the first one.
+    final PriorityQueue<DueRecord> due = new PriorityQueue<>(DueRecord.ORDER);
+
+    long firstDueMs = LogChunk.NEVER;
+
+    final InFlightBatches batches = new InFlightBatches();
+    final OpenTransactions transactions = new OpenTransactions();
+
+    /// The one that was used last is the last.
+    private final LinkedHashMap<Long, SourceBatches> producers = new LinkedHashMap<>();
+
+    /// The last cancellation of each key. [DelaySchedule] limits their number.
+    private final Map<KeyHash, Long> cancellations = new HashMap<>();
+
+    /// How many records wait.
+    long waiting;
+
+    /// An index of the metadata at which the topic existed.
+    long metadataIndex;
+
+    /// The compression of the records that were stored last.
+    int codec;
+
+    TargetPartition(PartitionId id, long number) {
+        this.id = id;
+        this.number = number;
+    }
+
+    /// Whether these records are new.
+    boolean accept(Stored stored, long nowMs) {
+        metadataIndex = Math.max(metadataIndex, stored.metadataIndex());
+        codec = stored.source().codec();
+        if (stored.source().producerId() < 0 || !stored.replaced().isEmpty()) return true;
+        return batchesOf(stored.source().producerId(), nowMs).add(stored.source());
+    }
+
+    private SourceBatches batchesOf(long producer, long nowMs) {
+        var known = producers.remove(producer);
+        if (known == null) known = new SourceBatches();
+        known.lastUsedMs = nowMs;
+        producers.put(producer, known);
+        if (producers.size() > MAX_PRODUCERS) producers.pollFirstEntry();
+        return known;
+    }
+
+    /// The records that were written in a transaction which has ended.
+    List<OpenBatch> endTransaction(TransactionEnded ended, long nowMs) {
+        // after the marker of an administrator, the producer may go on in the same epoch
+        int laterEpoch = ended.keepsEpoch() ? ended.firstLaterEpoch() - 1 : ended.firstLaterEpoch();
+        batchesOf(ended.producerId(), nowMs).onTransactionEnded(laterEpoch);
+        return transactions.end(ended.producerId(), ended.firstLaterEpoch());
+    }
+
+    /// Earlier records with this key are not delivered. If none waits, there is nothing to remember.
+    void cancel(ByteBuffer key, long offset) {
+        if (waiting > 0) cancellations.put(KeyHash.of(key), offset);
+    }
+
+    /// @param originalOffset the offset of the record that it is a copy of, else its own
+    boolean isCancelled(LogRecord record, long originalOffset) {
+        var key = record.key();
+        return key != null
+                && !cancellations.isEmpty()
+                && cancellations.getOrDefault(KeyHash.of(key), -1L) > originalOffset;
+    }
+
+    int cancellations() {
+        return cancellations.size();
+    }
+
+    /// Forgets the cancellations before `firstWaiting`, since no older record waits, and the producers that have no
+    /// batch to repeat.
+    void forgetOld(long firstWaiting, long nowMs) {
+        batches.forgetIdleProducer();
+        if (waiting == 0) cancellations.clear();
+        else if (!cancellations.isEmpty()) cancellations.values().removeIf(cancelled -> cancelled < firstWaiting);
+        for (var eldest = producers.firstEntry(); eldest != null; eldest = producers.firstEntry()) {
+            if (nowMs - eldest.getValue().lastUsedMs < ChunkIndex.KEPT_MS) break;
+            producers.pollFirstEntry();
+        }
+    }
+
+    /// Whether there is nothing to remember.
+    boolean isEmpty() {
+        return waiting == 0
+                && due.isEmpty()
+                && batches.isEmpty()
+                && transactions.isEmpty()
+                && producers.isEmpty()
+                && cancellations.isEmpty();
+    }
+}

@@ -1,0 +1,46 @@
+package io.millrace.coordinator.delay;
+
+import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
+import io.millrace.model.PartitionId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+
+/// The partitions to which the records of a log are delivered.
+final class TargetPartitions {
+
+    private final Map<PartitionId, TargetPartition> targets = new LinkedHashMap<>();
+    private long nextNumber;
+
+    TargetPartition get(PartitionId id) {
+        return targets.computeIfAbsent(id, missing -> new TargetPartition(missing, nextNumber++));
+    }
+
+    /// How many keys are cancelled.
+    int cancellations() {
+        int count = 0;
+        for (var target : targets.values()) count += target.cancellations();
+        return count;
+    }
+
+    /// Gives back the memory for what cannot matter any more.
+    ///
+    /// @param firstWaiting no record before this offset waits
+    void forgetOld(long firstWaiting, long nowMs) {
+        targets.values().removeIf(target -> {
+            target.forgetOld(firstWaiting, nowMs);
+            return target.isEmpty();
+        });
+    }
+
+    /// See [DelaySchedule#endDeleted].
+    List<TransactionEnded> endDeleted(BiPredicate<PartitionId, Long> isDeleted) {
+        var ended = new ArrayList<TransactionEnded>();
+        for (var target : targets.values())
+            if (!target.transactions.isEmpty() && isDeleted.test(target.id, target.metadataIndex))
+                ended.addAll(target.transactions.abortAll(target.id));
+        return ended;
+    }
+}

@@ -1,0 +1,228 @@
+package io.millrace.coordinator.sharestate;
+
+import io.millrace.coordinator.sharestate.ShareCommand.CheckLog;
+import io.millrace.coordinator.sharestate.ShareCommand.Delete;
+import io.millrace.coordinator.sharestate.ShareCommand.Initialize;
+import io.millrace.coordinator.sharestate.ShareCommand.Loaded;
+import io.millrace.coordinator.sharestate.ShareCommand.LogInspected;
+import io.millrace.coordinator.sharestate.ShareCommand.LogPruned;
+import io.millrace.coordinator.sharestate.ShareCommand.Read;
+import io.millrace.coordinator.sharestate.ShareCommand.ReadSummary;
+import io.millrace.coordinator.sharestate.ShareCommand.Write;
+import io.millrace.coordinator.sharestate.ShareCommand.WriteSnapshots;
+import io.millrace.coordinator.sharestate.ShareRecord.Deleted;
+import io.millrace.coordinator.sharestate.ShareRecord.Pruned;
+import io.millrace.coordinator.sharestate.ShareRecord.Snapshot;
+import io.millrace.coordinator.sharestate.ShareRecord.Update;
+import io.millrace.coordinator.sharestate.ShareResponse.Done;
+import io.millrace.coordinator.sharestate.ShareResponse.Found;
+import io.millrace.coordinator.sharestate.ShareResponse.Refused;
+import io.millrace.model.statemachine.Decision;
+import io.millrace.model.statemachine.Effect;
+import io.millrace.model.statemachine.StateMachine;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The share coordinator of one shard (one partition of `__share_group_state`): stores how far share groups are in
+/// their partitions.
+///
+/// Only the newest leader of a partition can change a state, and only while the group's offsets are not reset.
+/// What it has written is never taken back ([ShareState#after]).
+///
+/// Memory is bounded by [ShareCoordinatorConfig]. The log is kept short by [LogPruningRules].
+public final class ShareStateMachine implements StateMachine<ShareCommand, ShareRecord, ShareResponse> {
+
+    /// 2026-01-01, so that seconds since then are valid epochs for 68 years.
+    private static final long FIRST_EPOCH_MS = 1_767_225_600_000L;
+
+    private static final ShareState MISSING = ShareState.initial(0, 0, ShareState.UNKNOWN_OFFSET);
+
+    /// @param updates    the number of updates since the last snapshot
+    /// @param snapshotAt [#recordCount] before the last snapshot
+    record StoredState(ShareState state, int snapshotEpoch, int updates, long createdMs, long snapshotAt) {}
+
+    private final ShareCoordinatorConfig config;
+    private final Map<SharePartition, StoredState> states = new LinkedHashMap<>();
+    private int batchCount;
+
+    /// The largest epoch of a deleted state.
+    private int deletedEpoch = -1;
+
+    /// The number of durable records that were applied, also during replay.
+    private long recordCount;
+
+    /// What [#recordCount] was when the first record was written that is still needed.
+    private long prunedCount;
+
+    public ShareStateMachine(ShareCoordinatorConfig config) {
+        this.config = config;
+    }
+
+    @Override
+    public Decision<ShareCommand, ShareRecord, ShareResponse> decide(ShareCommand command, long nowMs) {
+        return switch (command) {
+            case Initialize initialize -> initialize(initialize, nowMs);
+            case Read read -> read(read, nowMs);
+            case ReadSummary summary -> {
+                var current = states.get(summary.partition());
+                yield reply(summary.token(), new Found(current == null ? MISSING : current.state()));
+            }
+            case Write write -> write(write, nowMs);
+            case Delete(long token, var partition) ->
+                states.containsKey(partition)
+                        ? changeTo(new Deleted(partition), token, new Done())
+                        : reply(token, new Done());
+            case Loaded _ -> new Decision<>(List.of(), List.of(LogPruningRules.nextCheck(config)));
+            case CheckLog _ -> LogPruningRules.inspect(states);
+            case LogInspected inspected ->
+                LogPruningRules.decide(states, inspected, recordCount, prunedCount, nowMs, config);
+            case WriteSnapshots(var pruning) -> LogPruningRules.writeSnapshots(states, pruning, nowMs);
+            case LogPruned(var pruning) ->
+                new Decision<>(List.of(new Pruned(pruning.recordCount())), List.of(LogPruningRules.nextCheck(config)));
+        };
+    }
+
+    /// An initialization that arrives again succeeds if the state has not changed since, and has the requested epoch.
+    /// A state that was new may have a larger one: then the answer is `FENCED_STATE_EPOCH`.
+    private Decision<ShareCommand, ShareRecord, ShareResponse> initialize(Initialize initialize, long nowMs) {
+        var partition = initialize.partition();
+        if (partition.partition() < 0 || initialize.epoch() < 0 || initialize.startOffset() < ShareState.UNKNOWN_OFFSET)
+            return refuse(initialize.token(), Errors.INVALID_REQUEST);
+        var stored = states.get(partition);
+        int leaderEpoch = stored == null ? 0 : stored.state().leaderEpoch();
+        int epoch = stored == null ? Math.max(initialize.epoch(), unusedEpoch(nowMs)) : initialize.epoch();
+        var initial = ShareState.initial(epoch, leaderEpoch, initialize.startOffset());
+        if (stored == null) {
+            return states.size() >= config.maxStates()
+                    ? refuse(initialize.token(), Errors.POLICY_VIOLATION)
+                    : changeTo(new Snapshot(partition, 0, initial, nowMs, nowMs), initialize.token(), new Done());
+        }
+        if (stored.state().equals(initial)) return reply(initialize.token(), new Done());
+        if (stored.state().epoch() >= initialize.epoch()) return refuse(initialize.token(), Errors.FENCED_STATE_EPOCH);
+        var snapshot = new Snapshot(partition, stored.snapshotEpoch() + 1, initial, stored.createdMs(), nowMs);
+        return changeTo(snapshot, initialize.token(), new Done());
+    }
+
+    /// An epoch that no deleted state had: the leader of a partition may still have one in memory, and would write
+    /// it. When the log has lost a deletion because it was pruned, the clock is ahead of that state's epoch.
+    private int unusedEpoch(long nowMs) {
+        long seconds = (nowMs - FIRST_EPOCH_MS) / 1_000;
+        return Math.clamp(Math.max(deletedEpoch + 1L, seconds), 0, Integer.MAX_VALUE);
+    }
+
+    /// A new leader's epoch is stored before it gets the state. So no earlier leader can change what it has read.
+    private Decision<ShareCommand, ShareRecord, ShareResponse> read(Read read, long nowMs) {
+        var stored = states.get(read.partition());
+        if (stored == null || read.leaderEpoch() < 0) return refuse(read.token(), Errors.INVALID_REQUEST);
+        var state = stored.state();
+        if (read.leaderEpoch() < state.leaderEpoch()) return refuse(read.token(), Errors.FENCED_LEADER_EPOCH);
+        var after = state.after(read.leaderEpoch(), ShareState.UNKNOWN_OFFSET, ShareState.UNKNOWN_COUNT, List.of());
+        if (after.leaderEpoch() == state.leaderEpoch()) return reply(read.token(), new Found(state));
+        var update = new Update(
+                read.partition(),
+                stored.snapshotEpoch(),
+                read.leaderEpoch(),
+                ShareState.UNKNOWN_OFFSET,
+                ShareState.UNKNOWN_COUNT,
+                List.of());
+        return changeTo(snapshotIfDue(stored, update, nowMs), read.token(), new Found(after));
+    }
+
+    private Decision<ShareCommand, ShareRecord, ShareResponse> write(Write write, long nowMs) {
+        var stored = states.get(write.partition());
+        if (stored == null || write.leaderEpoch() < 0 || write.epoch() < 0)
+            return refuse(write.token(), Errors.INVALID_REQUEST);
+        if (write.leaderEpoch() < stored.state().leaderEpoch())
+            return refuse(write.token(), Errors.FENCED_LEADER_EPOCH);
+        if (write.epoch() != stored.state().epoch()) return refuse(write.token(), Errors.FENCED_STATE_EPOCH);
+        var update = new Update(
+                write.partition(),
+                stored.snapshotEpoch(),
+                write.leaderEpoch(),
+                write.startOffset(),
+                write.completeCount(),
+                write.batches());
+        if (exceedsMemory(stored.state(), update)) return refuse(write.token(), Errors.COORDINATOR_NOT_AVAILABLE);
+        return changeTo(snapshotIfDue(stored, update, nowMs), write.token(), new Done());
+    }
+
+    /// Changes that need no more memory are always possible: groups must be able to make progress. Each change
+    /// adds at most two batches, which mostly makes it unnecessary to merge the batches here.
+    private boolean exceedsMemory(ShareState current, Update update) {
+        if (batchCount + 2L * update.batches().size() <= config.maxBatches()) return false;
+        int added = after(current, update).batches().size() - current.batches().size();
+        return added > 0 && batchCount + added > config.maxBatches();
+    }
+
+    private static ShareState after(ShareState current, Update update) {
+        return current.after(update.leaderEpoch(), update.startOffset(), update.completeCount(), update.batches());
+    }
+
+    /// The record that makes this change: the update, or a snapshot of the state after it.
+    private ShareRecord snapshotIfDue(StoredState stored, Update update, long nowMs) {
+        if (stored.updates() < config.updatesPerSnapshot()) return update;
+        return new Snapshot(
+                update.partition(),
+                stored.snapshotEpoch() + 1,
+                after(stored.state(), update),
+                stored.createdMs(),
+                nowMs);
+    }
+
+    /// Updates without a state are ignored. They are at the beginning of a log that was pruned on this node only
+    /// partly; a snapshot or a deletion follows them.
+    @Override
+    public void apply(ShareRecord record) {
+        switch (record) {
+            case Snapshot(var partition, int snapshotEpoch, var state, long createdMs, var _) ->
+                replace(partition, new StoredState(state, snapshotEpoch, 0, createdMs, recordCount++));
+            case Update update -> {
+                recordCount++;
+                var stored = states.get(update.partition());
+                if (stored == null) return;
+                replace(
+                        update.partition(),
+                        new StoredState(
+                                after(stored.state(), update),
+                                stored.snapshotEpoch(),
+                                stored.updates() + 1,
+                                stored.createdMs(),
+                                stored.snapshotAt()));
+            }
+            case Deleted(var partition) -> {
+                recordCount++;
+                var removed = states.remove(partition);
+                if (removed == null) return;
+                batchCount -= removed.state().batches().size();
+                deletedEpoch = Math.max(deletedEpoch, removed.state().epoch());
+            }
+            case Pruned(long count) -> prunedCount = count;
+        }
+    }
+
+    private void replace(SharePartition partition, StoredState after) {
+        var before = states.put(partition, after);
+        batchCount += after.state().batches().size();
+        if (before != null) batchCount -= before.state().batches().size();
+    }
+
+    /// The number of states.
+    public int size() {
+        return states.size();
+    }
+
+    private static Decision<ShareCommand, ShareRecord, ShareResponse> changeTo(
+            ShareRecord record, long token, ShareResponse response) {
+        return new Decision<>(List.of(record), List.of(new Effect.Reply<>(token, response)));
+    }
+
+    private static Decision<ShareCommand, ShareRecord, ShareResponse> reply(long token, ShareResponse response) {
+        return new Decision<>(List.of(), List.of(new Effect.Reply<>(token, response)));
+    }
+
+    private static Decision<ShareCommand, ShareRecord, ShareResponse> refuse(long token, Errors code) {
+        return reply(token, new Refused(code));
+    }
+}

@@ -1,5 +1,0 @@
-/// Tests of `coordinator.share`.
-@NullMarked
-package io.millrace.coordinator.share;
-
-import org.jspecify.annotations.NullMarked;
