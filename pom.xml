@@ -28,6 +28,7 @@
     <module>modules/replica</module>
     <module>modules/quorum</module>
     <module>modules/client</module>
+    <module>modules/request</module>
     <module>modules/broker</module>
     <module>modules/http</module>
     <module>modules/node</module>
@@ -84,6 +85,7 @@
       <dependency><groupId>io.millrace</groupId><artifactId>replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>

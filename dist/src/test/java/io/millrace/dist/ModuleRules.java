@@ -36,6 +36,7 @@ final class ModuleRules {
             Map.entry("replica", 2),
             Map.entry("quorum", 2),
             Map.entry("client", 2),
+            Map.entry("request", 3),
             Map.entry("broker", 3),
             Map.entry("http", 3),
             Map.entry("node", 4),
@@ -51,6 +52,7 @@ final class ModuleRules {
             "log", Set.of("disk", "logdir"),
             "replica", Set.of("rpc"),
             "quorum", Set.of("rpc"),
+            "broker", Set.of("request"),
             "sim", Set.of("node"));
 
     /// Forbidden although the other module is in a lower layer.
@@ -84,13 +86,6 @@ final class ModuleRules {
                     "io/millrace/broker/UserRequestHandler",
                     "io/millrace/broker/delay/DelayRuntime",
                     "io/millrace/broker/group/GroupCoordinator",
-                    "io/millrace/broker/login/DelegationTokenSecrets",
-                    "io/millrace/broker/login/PasswordChecks",
-                    "io/millrace/broker/login/SaslLogin",
-                    "io/millrace/broker/login/TokenVerifier",
-                    "io/millrace/broker/request/DiskUsage",
-                    "io/millrace/broker/request/EffectiveConfig",
-                    "io/millrace/broker/request/NodeSettingsCheck",
                     "io/millrace/broker/security/ExpiredTokenDeletion",
                     "io/millrace/broker/share/ShareCoordinator",
                     "io/millrace/broker/share/ShareStateStore",
@@ -219,6 +214,7 @@ final class ModuleRules {
             "rpc",
             "replica",
             "quorum",
+            "request",
             "broker",
             "node");
 
@@ -297,7 +293,7 @@ final class ModuleRules {
                     "io/millrace/rpc/PeerServer"),
             // the share of the heap for all requests and fetch sessions: no simulated run reaches it
             "java/lang/Runtime",
-            Set.of("io/millrace/broker/request/RequestMemory", "io/millrace/broker/fetch/FetchHandler$SessionLimits"));
+            Set.of("io/millrace/request/RequestMemory", "io/millrace/request/SessionLimits"));
 
     private ModuleRules() {}
 

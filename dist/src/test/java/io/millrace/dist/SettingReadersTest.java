@@ -39,7 +39,7 @@ class SettingReadersTest {
             CONFIG + "DerivedDefaults",
             CONFIG + "SettingRegistry",
             CONFIG + "SettingConflicts",
-            "io/millrace/broker/request/EffectiveConfig");
+            "io/millrace/request/EffectiveConfig");
 
     private static final List<Class<?>> DEFINITIONS = List.of(
             ServerSettings.class,

@@ -6,16 +6,6 @@ import io.millrace.broker.delivery.ShareDeliveries;
 import io.millrace.broker.delivery.ShareRequests;
 import io.millrace.broker.fetch.FetchHandler;
 import io.millrace.broker.group.GroupCoordinator;
-import io.millrace.broker.login.DelegationTokenSecrets;
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.DiskUsage;
-import io.millrace.broker.request.EffectiveConfig;
-import io.millrace.broker.request.FileTaskRunner;
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.NodeSettingsCheck;
-import io.millrace.broker.request.PartitionLookup;
-import io.millrace.broker.request.ProducerIdAllocator;
 import io.millrace.broker.share.DeadLetterTopics;
 import io.millrace.broker.share.DeadLetters;
 import io.millrace.broker.share.ShareCoordinator;
@@ -25,6 +15,17 @@ import io.millrace.model.access.AccessRules;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ColdReads;
+import io.millrace.request.DiskUsage;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.NodeSettingsCheck;
+import io.millrace.request.PartitionLookup;
+import io.millrace.request.ProducerIdAllocator;
+import io.millrace.request.SessionLimits;
+import io.millrace.request.login.DelegationTokenSecrets;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -103,7 +104,7 @@ public record BrokerContext(
                 new ColdReads(FileTaskRunner.of(shardContext)),
                 shardContext.clock(),
                 limits.fetchMaxBytes(),
-                FetchHandler.SessionLimits.forHeap(limits.fetchSessions()),
+                SessionLimits.forHeap(limits.fetchSessions()),
                 new Random(shardContext.incarnation().getMostSignificantBits()));
     }
 
@@ -117,7 +118,7 @@ public record BrokerContext(
                 shardContext.clock());
         return new ShareRequests(
                 new ShareDeliveries(shards, context, new DeliveryMetrics(shardContext.metrics())),
-                FetchHandler.SessionLimits.forHeap(limits.shareSessions()));
+                SessionLimits.forHeap(limits.shareSessions()));
     }
 
     List<ProducerIdAllocator> producerIds() {

@@ -1,11 +1,11 @@
 package io.millrace.broker;
 
-import io.millrace.broker.request.ConnectionState;
 import io.millrace.model.Promise;
 import io.millrace.net.Connection;
 import io.millrace.net.Frame;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.OutboundFrame;
+import io.millrace.request.ConnectionState;
 import java.util.function.Function;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 

@@ -1,14 +1,14 @@
 package io.millrace.broker;
 
-import io.millrace.broker.request.ApiMetrics;
-import io.millrace.broker.request.ConnectionState;
-import io.millrace.broker.request.RequestContext;
-import io.millrace.broker.request.RequestMemory;
 import io.millrace.model.Promise;
 import io.millrace.net.Connection;
 import io.millrace.net.Frame;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
+import io.millrace.request.ApiMetrics;
+import io.millrace.request.ConnectionState;
+import io.millrace.request.RequestContext;
+import io.millrace.request.RequestMemory;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.BrokerClient.Outcome.NoResponse;
 import io.millrace.rpc.BrokerClient.Outcome.Response;

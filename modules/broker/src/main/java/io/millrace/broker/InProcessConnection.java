@@ -1,10 +1,10 @@
 package io.millrace.broker;
 
-import io.millrace.broker.request.ConnectionState;
 import io.millrace.net.Frame;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
 import io.millrace.net.OutboundFrame;
+import io.millrace.request.ConnectionState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;

@@ -1,11 +1,6 @@
 package io.millrace.broker;
 
 import io.millrace.broker.audit.AuditLog;
-import io.millrace.broker.request.AccessDecisions;
-import io.millrace.broker.request.ApiMetrics;
-import io.millrace.broker.request.ConnectionState;
-import io.millrace.broker.request.RequestContext;
-import io.millrace.broker.request.RequestMemory;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
@@ -16,6 +11,11 @@ import io.millrace.net.FrameHandler;
 import io.millrace.net.OutboundFrame;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.AccessDecisions;
+import io.millrace.request.ApiMetrics;
+import io.millrace.request.ConnectionState;
+import io.millrace.request.RequestContext;
+import io.millrace.request.RequestMemory;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.PeerConnection;
 import io.millrace.wire.MalformedRequestException;

@@ -1,12 +1,12 @@
 package io.millrace.broker;
 
-import io.millrace.broker.quota.QuotaUsage;
-import io.millrace.broker.quota.RequestQuotas;
-import io.millrace.broker.request.ConnectionState;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.quota.QuotaType;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.request.ConnectionState;
+import io.millrace.request.RequestContext;
+import io.millrace.request.quota.QuotaUsage;
+import io.millrace.request.quota.RequestQuotas;
 import io.millrace.wire.ThrottleTime;
 import java.util.EnumMap;
 import java.util.Map;

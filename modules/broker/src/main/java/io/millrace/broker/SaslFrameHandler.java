@@ -1,12 +1,5 @@
 package io.millrace.broker;
 
-import io.millrace.broker.login.DelegationTokenSecrets;
-import io.millrace.broker.login.LoginCheck;
-import io.millrace.broker.login.LoginStep;
-import io.millrace.broker.login.PasswordChecks;
-import io.millrace.broker.login.SaslLogin;
-import io.millrace.broker.request.ConnectionState;
-import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
@@ -17,6 +10,13 @@ import io.millrace.net.OutboundFrame;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.request.ConnectionState;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.login.DelegationTokenSecrets;
+import io.millrace.request.login.LoginCheck;
+import io.millrace.request.login.LoginStep;
+import io.millrace.request.login.PasswordChecks;
+import io.millrace.request.login.SaslLogin;
 import io.millrace.wire.MalformedRequestException;
 import io.millrace.wire.Request;
 import io.millrace.wire.ResponseWriter;

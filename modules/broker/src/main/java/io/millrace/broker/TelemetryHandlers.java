@@ -1,8 +1,8 @@
 package io.millrace.broker;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;

@@ -3,8 +3,8 @@
 /// Handles Kafka requests, with one handler per API, all registered in [ApiTable]. A handler translates
 /// kafka-clients' generated request class into calls on partitions, coordinators and the metadata log, and the
 /// outcome into the generated response class with Kafka's own error codes.
-/// [io.millrace.broker.request.RequestMemory] bounds the heap that requests take. Work that may block on the disk
-/// runs on a file thread ([io.millrace.broker.request.FileTaskRunner]).
+/// [io.millrace.request.RequestMemory] bounds the heap that requests take. Work that may block on the disk
+/// runs on a file thread ([io.millrace.request.FileTaskRunner]).
 ///
 /// - **Responsible for** the semantics of every API, fetch sessions, finding the coordinator of a group or
 ///   transactional id, Kafka's record formats in the coordinators' topics.
@@ -19,7 +19,7 @@
 /// stored state of share groups), `delay` (records that are delivered later).
 ///
 /// Read [ApiTable] first, then [KafkaFrameHandler], then any handler;
-/// [io.millrace.broker.coordinator.CoordinatorRuntime] for groups and transactions.
+/// [io.millrace.request.coordinator.CoordinatorRuntime] for groups and transactions.
 @NullMarked
 package io.millrace.broker;
 

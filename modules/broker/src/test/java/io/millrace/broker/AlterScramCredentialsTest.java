@@ -2,12 +2,12 @@ package io.millrace.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.login.TestUser;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.net.OutboundFrame;
+import io.millrace.request.login.TestUser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.request.ConnectionState;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
@@ -23,6 +22,7 @@ import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.net.FrameHandler;
+import io.millrace.request.ConnectionState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.millrace.broker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.request.ConnectionState;
 import io.millrace.model.Promise;
 import io.millrace.net.Connection;
 import io.millrace.net.Frame;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.OutboundFrame;
+import io.millrace.request.ConnectionState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.request.RequestMemory;
 import io.millrace.model.Promise;
 import io.millrace.net.OutboundFrame;
+import io.millrace.request.RequestMemory;
 import io.millrace.wire.MalformedRequestException;
 import io.millrace.wire.Request;
 import io.millrace.wire.RequestTooLargeException;

@@ -3,15 +3,9 @@ package io.millrace.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.admin.MetadataHandler;
-import io.millrace.broker.coordinator.TxnCoordinatorClient;
 import io.millrace.broker.fetch.FetchHandler;
 import io.millrace.broker.fetch.ListOffsetsHandler;
 import io.millrace.broker.produce.ProduceHandler;
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.FileTaskRunner;
-import io.millrace.broker.request.PartitionLookup;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
@@ -19,6 +13,13 @@ import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.replica.ReadContext;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ColdReads;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.PartitionLookup;
+import io.millrace.request.RequestContext;
+import io.millrace.request.SessionLimits;
+import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.rpc.DurableOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -102,7 +103,7 @@ class LeaderRedirectTest {
                 .setTopics(List.of(
                         new FetchTopic().setTopicId(BrokerFixture.ORDERS).setPartitions(List.of(partition))));
         var coldReads = new ColdReads(new FileTaskRunner(fixture.logDirectory::runOnFileThread));
-        var kept = new FetchHandler.SessionLimits(10, 100);
+        var kept = new SessionLimits(10, 100);
         var handler = new FetchHandler(fixture.shards, coldReads, fixture.clock, 1 << 20, kept, new Random(1));
         return TestRequests.encoded(handler.handle(requestContext(ApiKeys.FETCH, 17), request), 17);
     }

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.request.ConnectionState;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.quota.QuotaType;
 import io.millrace.model.Clock;
 import io.millrace.net.OutboundFrame;
 import io.millrace.net.OutboundFrame.FileRegion;
+import io.millrace.request.ConnectionState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

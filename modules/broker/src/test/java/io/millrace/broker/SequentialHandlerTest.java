@@ -3,8 +3,8 @@ package io.millrace.broker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.request.SequentialHandler;
 import io.millrace.model.Promise;
+import io.millrace.request.SequentialHandler;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

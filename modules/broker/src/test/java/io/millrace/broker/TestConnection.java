@@ -1,8 +1,8 @@
 package io.millrace.broker;
 
-import io.millrace.broker.request.ConnectionState;
 import io.millrace.net.Connection;
 import io.millrace.net.Loop;
+import io.millrace.request.ConnectionState;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,5 @@
 package io.millrace.broker;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.ApiMetrics;
-import io.millrace.broker.request.EffectiveConfig;
-import io.millrace.broker.request.RequestContext;
-import io.millrace.broker.request.RequestMemory;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DerivedDefaults;
 import io.millrace.config.LayeredServerConfig;
@@ -25,6 +20,11 @@ import io.millrace.replica.Peers;
 import io.millrace.replica.RecordScannerPool;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.ApiMetrics;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.RequestContext;
+import io.millrace.request.RequestMemory;
 import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.Request;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package io.millrace.broker;
 
-import io.millrace.broker.coordinator.CoordinatorKind;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -10,6 +9,7 @@ import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.StateMachine;
 import io.millrace.replica.Shard;
 import io.millrace.replica.host.TaskExecutor;
+import io.millrace.request.coordinator.CoordinatorKind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.node;
 
-import io.millrace.broker.request.EffectiveConfig;
 import io.millrace.metadata.balance.ReplicationDefaults;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.EffectiveConfig;
 import java.time.Duration;
 import java.util.function.Predicate;
 

@@ -1,7 +1,7 @@
 package io.millrace.node;
 
-import io.millrace.broker.login.SaslLogin;
 import io.millrace.config.ConfigValues;
+import io.millrace.request.login.SaslLogin;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,6 @@
 package io.millrace.node;
 
 import io.millrace.broker.CertificateFrameHandler;
-import io.millrace.broker.login.PasswordChecks;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
 import io.millrace.config.ListenerSpec;
@@ -12,6 +11,7 @@ import io.millrace.net.EventLoopGroup;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
 import io.millrace.node.token.SavedKeys;
+import io.millrace.request.login.PasswordChecks;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

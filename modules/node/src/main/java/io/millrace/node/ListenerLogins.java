@@ -1,7 +1,5 @@
 package io.millrace.node;
 
-import io.millrace.broker.login.SaslLogin;
-import io.millrace.broker.login.TokenVerifier;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.SaslSettings;
@@ -9,6 +7,8 @@ import io.millrace.config.TlsSettings;
 import io.millrace.model.Clock;
 import io.millrace.node.token.JwtVerifier;
 import io.millrace.node.token.PublishedKeys;
+import io.millrace.request.login.SaslLogin;
+import io.millrace.request.login.TokenVerifier;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package io.millrace.node;
 
-import io.millrace.broker.request.DiskUsage;
 import io.millrace.log.LogDirectories;
 import io.millrace.log.LogDirectory;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
+import io.millrace.request.DiskUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

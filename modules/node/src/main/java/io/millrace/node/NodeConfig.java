@@ -3,7 +3,6 @@ package io.millrace.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.broker.BrokerContext;
-import io.millrace.broker.login.DelegationTokenSecrets;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.CoordinatorSettings;
@@ -20,6 +19,7 @@ import io.millrace.coordinator.group.GroupCoordinatorConfig;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.net.NetLimits;
+import io.millrace.request.login.DelegationTokenSecrets;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Files;

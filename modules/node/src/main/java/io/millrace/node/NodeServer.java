@@ -1,8 +1,6 @@
 package io.millrace.node;
 
 import io.millrace.broker.UserRequestHandler;
-import io.millrace.broker.login.PasswordChecks;
-import io.millrace.broker.request.EffectiveConfig;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
@@ -24,6 +22,8 @@ import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.RecordScannerPool;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.login.PasswordChecks;
 import io.millrace.rpc.PeerApi;
 import io.millrace.wire.KafkaBatchCompressor;
 import io.millrace.wire.KafkaBatchDecompressor;

@@ -1,7 +1,5 @@
 package io.millrace.node;
 
-import io.millrace.broker.login.PasswordChecks;
-import io.millrace.broker.login.SaslLogin;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.SaslSettings;
@@ -18,6 +16,8 @@ import io.millrace.http.schemas.SchemaStore;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.node.token.SavedKeys;
+import io.millrace.request.login.PasswordChecks;
+import io.millrace.request.login.SaslLogin;
 import io.millrace.rpc.PeerApi;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.millrace.node;
 
-import io.millrace.broker.request.NodeSettingsCheck;
 import io.millrace.config.ConfigValues;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.request.NodeSettingsCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.login.SaslLogin;
 import io.millrace.config.ConfigValues;
+import io.millrace.request.login.SaslLogin;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

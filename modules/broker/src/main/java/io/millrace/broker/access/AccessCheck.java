@@ -1,10 +1,10 @@
 package io.millrace.broker.access;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.millrace.broker.access;
 import static io.millrace.broker.access.AccessCheck.forEach;
 import static io.millrace.broker.access.AccessCheck.joined;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.request.RequestContext;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;

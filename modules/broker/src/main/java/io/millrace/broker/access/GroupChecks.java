@@ -6,8 +6,8 @@ import static io.millrace.broker.access.AccessCheck.hides;
 import static io.millrace.broker.access.AccessCheck.joined;
 import static io.millrace.broker.access.AccessCheck.requires;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.access.Operation;
+import io.millrace.request.RequestContext;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;

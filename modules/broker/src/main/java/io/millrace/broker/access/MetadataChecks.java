@@ -1,12 +1,12 @@
 package io.millrace.broker.access;
 
 import io.millrace.broker.admin.MetadataHandler;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.AuthorizedOperations;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.AuthorizedOperations;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

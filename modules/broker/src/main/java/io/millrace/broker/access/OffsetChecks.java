@@ -3,8 +3,8 @@ package io.millrace.broker.access;
 import static io.millrace.broker.access.AccessCheck.forEach;
 import static io.millrace.broker.access.AccessCheck.joined;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.access.Operation;
+import io.millrace.request.RequestContext;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;

@@ -1,9 +1,9 @@
 package io.millrace.broker.access;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,8 +4,8 @@ import static io.millrace.broker.access.AccessCheck.errorUnless;
 import static io.millrace.broker.access.AccessCheck.forEach;
 import static io.millrace.broker.access.AccessCheck.joined;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.access.Operation;
+import io.millrace.request.RequestContext;
 import java.util.List;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;

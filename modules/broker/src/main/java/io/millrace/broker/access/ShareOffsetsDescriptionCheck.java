@@ -3,10 +3,10 @@ package io.millrace.broker.access;
 import static io.millrace.broker.access.AccessCheck.joined;
 import static io.millrace.broker.access.AccessCheck.removeRefused;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

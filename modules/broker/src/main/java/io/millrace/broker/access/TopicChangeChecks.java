@@ -3,11 +3,11 @@ package io.millrace.broker.access;
 import static io.millrace.broker.access.AccessCheck.forEach;
 
 import io.millrace.broker.admin.DeleteTopicsHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

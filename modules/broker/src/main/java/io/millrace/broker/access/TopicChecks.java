@@ -3,11 +3,11 @@ package io.millrace.broker.access;
 import static io.millrace.broker.access.AccessCheck.forEach;
 import static io.millrace.broker.access.AccessCheck.joined;
 
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.RequestContext;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;

@@ -6,12 +6,12 @@ import static io.millrace.broker.access.AccessCheck.hides;
 import static io.millrace.broker.access.AccessCheck.joined;
 import static io.millrace.broker.access.AccessCheck.requires;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;

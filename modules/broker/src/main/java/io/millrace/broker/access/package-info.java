@@ -5,7 +5,7 @@
 /// access control, apart from Fetch, whose requests do not name all their partitions.
 ///
 /// - **Responsible for** the same checks and error codes as Apache Kafka 4.4, in its KafkaApis and ControllerApis.
-/// - **Not responsible for** who the client is (`broker.login`), and what ACLs allow ([io.millrace.model.access]).
+/// - **Not responsible for** who the client is (`request.login`), and what ACLs allow ([io.millrace.model.access]).
 /// - **Used by** [io.millrace.broker.ApiTable], for requests of clients; other nodes may do everything.
 /// - **Thread** a check runs on the connection's event loop, with the ACLs that the loop has in this iteration.
 @NullMarked

@@ -1,8 +1,5 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.controller.AccessCommand.AlterQuotas;
 import io.millrace.metadata.controller.AccessCommand.QuotaChange;
 import io.millrace.metadata.controller.AccessCommand.QuotaEdit;
@@ -13,6 +10,9 @@ import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
@@ -16,6 +15,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

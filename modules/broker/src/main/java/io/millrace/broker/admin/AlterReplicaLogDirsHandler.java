@@ -1,10 +1,10 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
 import io.millrace.net.Loop;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import io.millrace.wire.BalancePlanField;
 import java.util.Optional;
 import java.util.function.BiFunction;

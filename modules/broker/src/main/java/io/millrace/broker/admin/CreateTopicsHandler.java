@@ -1,10 +1,5 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.EffectiveConfig;
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.config.ConfigSource;
 import io.millrace.config.DescribedSetting;
 import io.millrace.config.SettingRegistry;
@@ -19,6 +14,11 @@ import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.PartitionLookup;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.PartitionLookup;
+import io.millrace.request.RequestContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,14 +1,14 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.controller.ControllerResponse.DeletedTopic;
 import io.millrace.metadata.controller.ControllerResponse.TopicsDeleted;
 import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
 import io.millrace.metadata.controller.TopicCommand.TopicRef;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,11 +1,11 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.AuthorizedOperations;
-import io.millrace.broker.request.ClientEndpoint;
-import io.millrace.broker.request.ReachableNodes;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.AuthorizedOperations;
+import io.millrace.request.ClientEndpoint;
+import io.millrace.request.ReachableNodes;
+import io.millrace.request.RequestContext;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;

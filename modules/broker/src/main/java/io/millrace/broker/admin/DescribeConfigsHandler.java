@@ -1,8 +1,5 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.EffectiveConfig;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigSource;
 import io.millrace.config.DescribedSetting;
@@ -11,6 +8,9 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.RequestContext;
 import java.util.HashSet;
 import java.util.List;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;

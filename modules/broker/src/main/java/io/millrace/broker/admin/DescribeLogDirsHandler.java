@@ -1,14 +1,14 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.DiskUsage;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
 import io.millrace.model.retention.HeldRecords;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.DiskUsage;
+import io.millrace.request.RequestContext;
 import io.millrace.wire.HeldRecordsField;
 import io.millrace.wire.LogDirStatusField;
 import java.nio.file.Path;

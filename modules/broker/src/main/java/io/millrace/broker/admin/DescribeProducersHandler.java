@@ -1,12 +1,12 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.PartitionLookup;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.log.ProducerView;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.PartitionLookup;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersResponseData;

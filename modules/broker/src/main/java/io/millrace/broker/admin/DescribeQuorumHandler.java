@@ -1,13 +1,13 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.ClientEndpoint;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.quorum.QuorumView;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.ClientEndpoint;
+import io.millrace.request.RequestContext;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;

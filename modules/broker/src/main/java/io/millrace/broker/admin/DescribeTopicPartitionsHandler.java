@@ -1,12 +1,12 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.AuthorizedOperations;
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.ReachableNodes;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.AuthorizedOperations;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ReachableNodes;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,8 +1,5 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.ElectedLeader;
 import io.millrace.metadata.controller.ControllerResponse.LeadersElected;
@@ -11,6 +8,9 @@ import io.millrace.metadata.controller.ReplicaCommand.Election;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.ReachableNodes;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.ConfigResource.Kind;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.ReachableNodes;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.Set;

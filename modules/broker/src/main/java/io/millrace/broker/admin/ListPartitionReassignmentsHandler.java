@@ -1,9 +1,9 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;

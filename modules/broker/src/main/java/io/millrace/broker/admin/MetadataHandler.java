@@ -1,9 +1,9 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.RequestContext;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.AuthorizedOperations;
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.ReachableNodes;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.request.AuthorizedOperations;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ReachableNodes;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.quota.QuotaType;
+import io.millrace.request.RequestContext;
 
 /// Limits how many partitions a client creates and deletes (KIP-599).
 final class PartitionChangeQuota {

@@ -1,14 +1,14 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.EffectiveConfig;
-import io.millrace.broker.request.NodeSettingsCheck;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.TlsSettings;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
 import io.millrace.metadata.controller.ConfigCommand.NewConfigs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Promise;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.NodeSettingsCheck;
+import io.millrace.request.RequestContext;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

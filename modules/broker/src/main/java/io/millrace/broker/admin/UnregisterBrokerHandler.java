@@ -1,12 +1,12 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.RequestContext;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,14 +1,14 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.controller.ClusterCommand.FeatureUpdate;
 import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
 import io.millrace.metadata.controller.ClusterCommand.UpgradeType;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.RequestContext;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;

@@ -1,7 +1,7 @@
 package io.millrace.broker.admin;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
+import io.millrace.request.RequestContext;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;

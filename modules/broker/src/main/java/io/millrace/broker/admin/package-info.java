@@ -2,7 +2,7 @@
 ///
 /// One handler per API that describes or changes them. Changes are decided by the controller: the handlers send it
 /// a command through `Quorum` and respond when this node has applied the result
-/// ([io.millrace.broker.request.MetadataBarrier]).
+/// ([io.millrace.request.MetadataBarrier]).
 ///
 /// - **Topics** [MetadataHandler] with [MetadataResponseBuilder], [DescribeTopicPartitionsHandler],
 ///   [CreateTopicsHandler], [DeleteTopicsHandler], [CreatePartitionsHandler].

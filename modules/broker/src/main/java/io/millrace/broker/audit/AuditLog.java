@@ -1,9 +1,9 @@
 package io.millrace.broker.audit;
 
-import io.millrace.broker.request.ConnectionState;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Clock;
 import io.millrace.model.LoggerLevels;
+import io.millrace.request.ConnectionState;
+import io.millrace.request.RequestContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;

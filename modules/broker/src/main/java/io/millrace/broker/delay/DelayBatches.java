@@ -1,6 +1,5 @@
 package io.millrace.broker.delay;
 
-import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.delay.DelayLogCodec;
 import io.millrace.coordinator.delay.DelayLogEntry;
@@ -12,6 +11,7 @@ import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
+import io.millrace.request.FileTaskRunner;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.slf4j.Logger;

@@ -1,8 +1,6 @@
 package io.millrace.broker.delay;
 
 import io.millrace.broker.delay.DueBatchWriter.Outcome;
-import io.millrace.broker.request.RecordRangeReader;
-import io.millrace.broker.request.RecordRangeReader.Chunk;
 import io.millrace.coordinator.delay.DelayLogEntry;
 import io.millrace.coordinator.delay.DelaySchedule;
 import io.millrace.coordinator.delay.DelaySchedule.Delivery;
@@ -17,6 +15,8 @@ import io.millrace.net.Loop;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.RecordRangeReader;
+import io.millrace.request.RecordRangeReader.Chunk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

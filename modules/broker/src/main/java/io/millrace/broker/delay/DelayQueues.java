@@ -1,8 +1,5 @@
 package io.millrace.broker.delay;
 
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.FileTaskRunner;
-import io.millrace.broker.request.RecordRangeReader;
 import io.millrace.coordinator.delay.DueRecordMemory;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
@@ -11,6 +8,9 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.request.ColdReads;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.RecordRangeReader;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.millrace.broker.delay;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.EffectiveConfig;
 import io.millrace.model.PartitionId;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.coordinator.BrokerClients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,8 +1,5 @@
 package io.millrace.broker.delay;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.LeaderAppends;
-import io.millrace.broker.request.AutoTopicCreator;
 import io.millrace.coordinator.delay.DelayLogEntry;
 import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
@@ -17,6 +14,9 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.DelayedRecords;
 import io.millrace.replica.Shard;
 import io.millrace.replica.TransactionEnd;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.LeaderAppends;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;

@@ -1,13 +1,13 @@
 package io.millrace.broker.delay;
 
 import io.millrace.broker.delay.DueBatchWriter.Outcome;
-import io.millrace.broker.request.RecordRangeReader;
 import io.millrace.coordinator.delay.DelaySchedule.Delivery;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
+import io.millrace.request.RecordRangeReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

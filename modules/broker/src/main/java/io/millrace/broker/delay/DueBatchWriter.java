@@ -1,7 +1,5 @@
 package io.millrace.broker.delay;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.LeaderAppends;
 import io.millrace.coordinator.delay.DelaySchedule.Delivery;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -9,6 +7,8 @@ import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.Shard;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.LeaderAppends;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;

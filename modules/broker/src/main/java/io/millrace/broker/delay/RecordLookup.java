@@ -1,13 +1,13 @@
 package io.millrace.broker.delay;
 
-import io.millrace.broker.request.RecordRangeReader;
-import io.millrace.broker.request.RecordRangeReader.Chunk;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.RecordRangeReader;
+import io.millrace.request.RecordRangeReader.Chunk;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

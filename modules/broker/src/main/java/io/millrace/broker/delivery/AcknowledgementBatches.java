@@ -1,9 +1,9 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.coordinator.delivery.Acknowledgement;
 import io.millrace.model.OffsetRange;
+import io.millrace.request.RequestContext;
 import io.millrace.wire.RequestTooLargeException;
 import java.util.ArrayList;
 import java.util.List;

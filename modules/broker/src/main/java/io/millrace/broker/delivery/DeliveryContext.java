@@ -1,11 +1,11 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.EffectiveConfig;
 import io.millrace.broker.share.DeadLetters;
 import io.millrace.broker.share.ShareStateStore;
 import io.millrace.model.Clock;
 import io.millrace.model.record.RecordReader;
+import io.millrace.request.ColdReads;
+import io.millrace.request.EffectiveConfig;
 import java.util.concurrent.TimeUnit;
 
 /// What all deliveries to share groups of this node need.

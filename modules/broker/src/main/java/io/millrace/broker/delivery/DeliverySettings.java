@@ -1,6 +1,5 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.request.EffectiveConfig;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
@@ -12,6 +11,7 @@ import io.millrace.coordinator.delivery.DeliveryOrder;
 import io.millrace.coordinator.delivery.RetryBackoff;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.request.EffectiveConfig;
 
 /// The settings that the deliveries of a topic to a share group depend on.
 ///

@@ -1,8 +1,8 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.request.EffectiveConfig;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.replica.Shard;
+import io.millrace.request.EffectiveConfig;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,10 +1,10 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.LeaderHints;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.LeaderHints;
+import io.millrace.request.RequestContext;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;

@@ -1,10 +1,10 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
+import io.millrace.request.RequestContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

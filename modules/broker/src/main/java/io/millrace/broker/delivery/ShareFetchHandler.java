@@ -1,11 +1,11 @@
 package io.millrace.broker.delivery;
 
 import io.millrace.broker.delivery.WaitingShareFetch.Outcome;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.delivery.AcquireOptions;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.ShareFetchRequestData;

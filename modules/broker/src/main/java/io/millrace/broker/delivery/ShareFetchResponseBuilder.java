@@ -1,9 +1,9 @@
 package io.millrace.broker.delivery;
 
 import io.millrace.broker.delivery.WaitingShareFetch.Outcome;
-import io.millrace.broker.request.LeaderHints;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.PartitionId;
+import io.millrace.request.LeaderHints;
+import io.millrace.request.RequestContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

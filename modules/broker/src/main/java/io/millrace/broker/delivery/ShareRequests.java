@@ -1,7 +1,7 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.fetch.FetchHandler.SessionLimits;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.request.RequestContext;
+import io.millrace.request.SessionLimits;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;

@@ -1,9 +1,9 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.fetch.FetchHandler.SessionLimits;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.PartitionId;
 import io.millrace.net.Connection;
+import io.millrace.request.RequestContext;
+import io.millrace.request.SessionLimits;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

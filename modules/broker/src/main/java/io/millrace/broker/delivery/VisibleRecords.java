@@ -1,6 +1,5 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.fetch.ViewRead;
 import io.millrace.log.LogSlice;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
@@ -9,6 +8,7 @@ import io.millrace.replica.FilteredRead;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.Shard;
+import io.millrace.request.ViewRead;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,6 +1,5 @@
 package io.millrace.broker.delivery;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -8,6 +7,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,13 +1,14 @@
 package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
-import io.millrace.broker.request.Access;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shards;
+import io.millrace.request.Access;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.ColdReads;
+import io.millrace.request.RequestContext;
+import io.millrace.request.SessionLimits;
 import io.millrace.rpc.PeerHandler;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,25 +39,6 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
 
     /// Estimated heap of a waiting fetch per partition, in addition to that of the session.
     private static final long WAITING_BYTES_PER_PARTITION = 256;
-
-    /// Estimated heap of a session per partition; an upper bound.
-    private static final long SESSION_BYTES_PER_PARTITION = 512;
-
-    /// All sessions together may take the maximum heap size divided by this.
-    private static final long HEAP_DIVISOR = 8;
-
-    /// The limits of the fetch session caches of all loops together.
-    ///
-    /// @param sessions   maximum number of sessions
-    /// @param partitions maximum number of partitions in all sessions
-    public record SessionLimits(int sessions, int partitions) {
-
-        /// Limits the partitions to as many as fit into an eighth of the heap.
-        public static SessionLimits forHeap(int sessions) {
-            long positions = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR / SESSION_BYTES_PER_PARTITION;
-            return new SessionLimits(sessions, (int) Math.min(Integer.MAX_VALUE, positions));
-        }
-    }
 
     private final Shards shards;
     private final ColdReads coldReads;

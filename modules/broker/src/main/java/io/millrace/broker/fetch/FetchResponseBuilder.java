@@ -1,12 +1,12 @@
 package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
-import io.millrace.broker.request.LeaderHints;
-import io.millrace.broker.request.PartitionLookup;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.disk.FileSlice;
 import io.millrace.replica.FilteredRead;
 import io.millrace.replica.ReadResult;
+import io.millrace.request.LeaderHints;
+import io.millrace.request.PartitionLookup;
+import io.millrace.request.RequestContext;
 import io.millrace.wire.ZeroCopyRecords;
 import java.util.ArrayList;
 import java.util.List;

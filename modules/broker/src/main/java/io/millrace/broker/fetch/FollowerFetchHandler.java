@@ -1,13 +1,13 @@
 package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.ReplicaFetchSession.Outcome;
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
 import io.millrace.net.Connection;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.ColdReads;
+import io.millrace.request.RequestContext;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.DurableOffsetsMessage;
 import io.millrace.rpc.ProducerSnapshotField;

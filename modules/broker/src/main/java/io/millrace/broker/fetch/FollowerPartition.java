@@ -1,12 +1,12 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.broker.request.ColdReads;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
+import io.millrace.request.ColdReads;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;

@@ -1,14 +1,14 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.FileTaskRunner;
-import io.millrace.broker.request.PartitionLookup;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.log.TimeLookup;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordReader;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.PartitionLookup;
+import io.millrace.request.RequestContext;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.broker.request.ClientEndpoint;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.replica.Partition;
+import io.millrace.request.ClientEndpoint;
+import io.millrace.request.RequestContext;
 
 /// Chooses the preferred read replica of a consumer: an in-sync replica in the consumer's rack (KIP-392).
 final class NearestReplica {

@@ -1,10 +1,10 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.PartitionLookup;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.PartitionLookup;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;

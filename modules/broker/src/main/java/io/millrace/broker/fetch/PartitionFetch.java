@@ -2,7 +2,6 @@ package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
-import io.millrace.broker.request.ColdReads;
 import io.millrace.log.ColdLookup;
 import io.millrace.model.Promise;
 import io.millrace.replica.FilteredRead;
@@ -10,6 +9,8 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
+import io.millrace.request.ColdReads;
+import io.millrace.request.ViewRead;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;

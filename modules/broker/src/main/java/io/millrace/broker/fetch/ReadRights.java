@@ -2,11 +2,11 @@ package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
-import io.millrace.broker.request.Access;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.access.AclSet;
 import io.millrace.model.access.Operation;
 import io.millrace.replica.ReadResult;
+import io.millrace.request.Access;
+import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

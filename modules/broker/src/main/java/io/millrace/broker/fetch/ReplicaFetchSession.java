@@ -1,12 +1,12 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.broker.request.ColdReads;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.ColdReads;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,8 +1,6 @@
 package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -11,6 +9,9 @@ import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.ColdReads;
+import io.millrace.request.RequestContext;
+import io.millrace.request.ViewRead;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,9 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.ConcurrencyLimiter;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.broker.share.ShareStateStore;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupResponse.Done;
@@ -11,6 +7,10 @@ import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.ShareGroupCommand.AddShareState;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.ConcurrencyLimiter;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.TreeMap;

@@ -1,9 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.AuthorizedOperations;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupCommand.DescribeConsumers;
 import io.millrace.coordinator.group.GroupResponse;
@@ -11,6 +7,10 @@ import io.millrace.coordinator.group.GroupResponse.ConsumersDescribed;
 import io.millrace.coordinator.group.GroupResponse.DescribedConsumer;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.AuthorizedOperations;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;

@@ -1,8 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.ConsumerGroupMember;
 import io.millrace.coordinator.group.GroupCommand.Client;
@@ -13,6 +10,9 @@ import io.millrace.coordinator.group.GroupResponse;
 import io.millrace.coordinator.group.GroupResponse.HeartbeatAccepted;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

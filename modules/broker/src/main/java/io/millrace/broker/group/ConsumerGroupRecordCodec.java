@@ -15,8 +15,6 @@ import static io.millrace.broker.group.GroupRecordFields.writeInts;
 import static io.millrace.broker.group.GroupRecordFields.writeNames;
 import static io.millrace.broker.group.GroupRecordFields.writePartitions;
 
-import io.millrace.broker.coordinator.KafkaFieldReader;
-import io.millrace.broker.coordinator.KafkaFieldWriter;
 import io.millrace.coordinator.group.AssignmentProtocol;
 import io.millrace.coordinator.group.ConsumerGroupMember.ClassicMetadata;
 import io.millrace.coordinator.group.ConsumerGroupMember.CurrentAssignment;
@@ -38,6 +36,8 @@ import io.millrace.coordinator.group.OpaqueBytes;
 import io.millrace.coordinator.group.OwnedPartitions;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.Ephemeral;
+import io.millrace.request.coordinator.KafkaFieldReader;
+import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.GroupResponse.ShareOffsetsDeleted;
 import io.millrace.coordinator.group.ShareGroupCommand.DeleteShareOffsets;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.Map;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;

@@ -1,8 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.broker.share.ShareStateStore;
 import io.millrace.broker.share.ShareStateStore.SummaryResult;
 import io.millrace.coordinator.group.GroupResponse.Refused;
@@ -13,6 +10,9 @@ import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.CoordinatorKind;
-import io.millrace.broker.coordinator.CoordinatorRuntime;
-import io.millrace.broker.coordinator.TxnMarkerAppender;
-import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.broker.retention.ConsumerRetention;
 import io.millrace.broker.retention.GroupPositionsHandler;
 import io.millrace.broker.share.ShareStateStore;
@@ -30,6 +25,11 @@ import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.replica.TransactionEnd;
 import io.millrace.replica.host.TaskExecutor;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.CoordinatorKind;
+import io.millrace.request.coordinator.CoordinatorRuntime;
+import io.millrace.request.coordinator.TxnMarkerAppender;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

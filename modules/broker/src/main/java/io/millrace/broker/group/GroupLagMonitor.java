@@ -1,7 +1,6 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.group.PartitionLag.Measurement;
-import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.log.BatchTimeLookup;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
@@ -9,6 +8,7 @@ import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.FileTaskRunner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

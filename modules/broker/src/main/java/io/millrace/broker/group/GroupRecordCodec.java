@@ -1,7 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.KafkaFieldReader;
-import io.millrace.broker.coordinator.KafkaFieldWriter;
 import io.millrace.coordinator.group.CommittedOffset;
 import io.millrace.coordinator.group.ConsumerGroupRecord;
 import io.millrace.coordinator.group.GroupCommand.Client;
@@ -16,6 +14,8 @@ import io.millrace.coordinator.group.OpaqueBytes;
 import io.millrace.coordinator.group.ShareGroupRecord;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.Ephemeral;
+import io.millrace.request.coordinator.KafkaFieldReader;
+import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.KafkaFieldReader;
-import io.millrace.broker.coordinator.KafkaFieldWriter;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.ConsumerGroupRecord.Assignment;
+import io.millrace.request.coordinator.KafkaFieldReader;
+import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Set;

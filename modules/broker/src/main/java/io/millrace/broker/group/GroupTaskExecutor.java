@@ -1,7 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.request.ConcurrencyLimiter;
-import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.broker.share.ShareStateStore;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupCommand;
@@ -15,6 +13,8 @@ import io.millrace.model.Promise;
 import io.millrace.model.statemachine.BackgroundTask;
 import io.millrace.replica.Shard;
 import io.millrace.replica.host.TaskExecutor;
+import io.millrace.request.ConcurrencyLimiter;
+import io.millrace.request.FileTaskRunner;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

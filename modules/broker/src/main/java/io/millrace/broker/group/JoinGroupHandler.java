@@ -1,8 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.AssignmentProtocol;
 import io.millrace.coordinator.group.GroupCommand.Client;
 import io.millrace.coordinator.group.GroupCommand.Join;
@@ -15,6 +12,9 @@ import io.millrace.coordinator.group.GroupResponse.Joined;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.OpaqueBytes;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.JoinGroupRequestData;

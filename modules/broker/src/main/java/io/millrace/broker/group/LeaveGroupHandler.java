@@ -1,14 +1,14 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.GroupCommand.Leave;
 import io.millrace.coordinator.group.GroupCommand.MemberRef;
 import io.millrace.coordinator.group.GroupResponse;
 import io.millrace.coordinator.group.GroupResponse.Left;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.List;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupResponseData;

@@ -1,12 +1,12 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.GroupCommand.OffsetToCommit;
 import io.millrace.coordinator.group.GroupResponse;
 import io.millrace.coordinator.group.GroupResponse.Committed;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.metadata.image.Topic;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

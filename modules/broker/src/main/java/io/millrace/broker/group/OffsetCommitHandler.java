@@ -1,10 +1,10 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.GroupCommand.CommitOffsets;
 import io.millrace.coordinator.group.GroupCommand.MemberRef;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;

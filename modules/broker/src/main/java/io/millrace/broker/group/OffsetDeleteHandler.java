@@ -1,14 +1,14 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.GroupCommand.DeleteOffsets;
 import io.millrace.coordinator.group.GroupResponse;
 import io.millrace.coordinator.group.GroupResponse.OffsetsDeleted;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.TopicPartitions;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,8 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.CommittedOffset;
 import io.millrace.coordinator.group.GroupCommand.FetchOffsets;
 import io.millrace.coordinator.group.GroupCommand.MemberEpoch;
@@ -14,6 +11,9 @@ import io.millrace.coordinator.group.TopicPartitions;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

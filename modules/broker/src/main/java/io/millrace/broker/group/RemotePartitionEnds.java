@@ -1,10 +1,10 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.GroupErrorMapping;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import io.millrace.rpc.BrokerClient.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,9 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.AuthorizedOperations;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupResponse;
 import io.millrace.coordinator.group.GroupResponse.Refused;
@@ -11,6 +7,10 @@ import io.millrace.coordinator.group.GroupResponse.ShareGroupDescribed;
 import io.millrace.coordinator.group.ShareGroupCommand.DescribeShareGroup;
 import io.millrace.coordinator.group.ShareGroupMember;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.AuthorizedOperations;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;

@@ -1,8 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupCommand.Client;
 import io.millrace.coordinator.group.GroupResponse;
@@ -11,6 +8,9 @@ import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.ShareGroupCommand.ShareGroupHeartbeat;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import java.util.TreeSet;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;

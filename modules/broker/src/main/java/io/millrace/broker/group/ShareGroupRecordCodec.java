@@ -12,7 +12,6 @@ import static io.millrace.broker.group.GroupRecordFields.writeInts;
 import static io.millrace.broker.group.GroupRecordFields.writeNames;
 import static io.millrace.broker.group.GroupRecordFields.writePartitions;
 
-import io.millrace.broker.coordinator.KafkaFieldReader;
 import io.millrace.coordinator.group.ConsumerGroupRecord.Epoch;
 import io.millrace.coordinator.group.GroupCommand.Client;
 import io.millrace.coordinator.group.GroupRecord;
@@ -27,6 +26,7 @@ import io.millrace.coordinator.group.ShareGroupRecord.ShareGroupTargetAssignment
 import io.millrace.coordinator.group.ShareGroupRecord.ShareGroupTargetAssignmentMetadata;
 import io.millrace.coordinator.group.StatePartitions;
 import io.millrace.model.record.LogRecord;
+import io.millrace.request.coordinator.KafkaFieldReader;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;

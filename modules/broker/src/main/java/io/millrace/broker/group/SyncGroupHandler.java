@@ -1,8 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.GroupCommand.MemberRef;
 import io.millrace.coordinator.group.GroupCommand.Sync;
 import io.millrace.coordinator.group.GroupResponse;
@@ -10,6 +7,9 @@ import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.GroupResponse.Synced;
 import io.millrace.coordinator.group.OpaqueBytes;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.HashMap;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;

@@ -1,14 +1,14 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.coordinator.TxnCoordinatorClient;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.group.GroupCommand.CommitOffsets;
 import io.millrace.coordinator.group.GroupCommand.MemberRef;
 import io.millrace.coordinator.group.GroupResponse;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.TxnCoordinatorClient;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;

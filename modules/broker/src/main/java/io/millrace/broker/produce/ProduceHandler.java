@@ -1,11 +1,5 @@
 package io.millrace.broker.produce;
 
-import io.millrace.broker.coordinator.TxnCoordinatorClient;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.ConnectionState;
-import io.millrace.broker.request.LeaderHints;
-import io.millrace.broker.request.PartitionLookup;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.record.DelayProducers;
@@ -17,6 +11,12 @@ import io.millrace.replica.AppendResult.Refused;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.ConnectionState;
+import io.millrace.request.LeaderHints;
+import io.millrace.request.PartitionLookup;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.wire.OriginalTimestampField;
 import io.millrace.wire.RefusedAfterAppendField;
 import java.nio.ByteBuffer;

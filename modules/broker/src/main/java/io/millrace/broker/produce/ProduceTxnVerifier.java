@@ -1,10 +1,10 @@
 package io.millrace.broker.produce;
 
-import io.millrace.broker.coordinator.TxnCoordinatorClient;
-import io.millrace.broker.coordinator.TxnCoordinatorClient.VerificationRequest;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import io.millrace.replica.TransactionVerifier;
+import io.millrace.request.coordinator.TxnCoordinatorClient;
+import io.millrace.request.coordinator.TxnCoordinatorClient.VerificationRequest;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 

@@ -1,6 +1,5 @@
 package io.millrace.broker.retention;
 
-import io.millrace.broker.coordinator.CoordinatorRuntime;
 import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.group.GroupCommand.PositionQuery;
 import io.millrace.coordinator.group.TopicPartitions;
@@ -9,6 +8,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.retention.GroupPosition;
+import io.millrace.request.coordinator.CoordinatorRuntime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

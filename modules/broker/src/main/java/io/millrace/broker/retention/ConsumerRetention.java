@@ -1,6 +1,5 @@
 package io.millrace.broker.retention;
 
-import io.millrace.broker.coordinator.BrokerClients;
 import io.millrace.broker.retention.ConsumedTopic.Slowest;
 import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.group.GroupCommand.PositionQuery;
@@ -11,6 +10,7 @@ import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient.Outcome;
 import java.time.Duration;
 import java.util.ArrayDeque;

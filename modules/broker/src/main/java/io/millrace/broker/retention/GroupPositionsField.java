@@ -1,10 +1,10 @@
 package io.millrace.broker.retention;
 
-import io.millrace.broker.coordinator.KafkaFieldReader;
-import io.millrace.broker.coordinator.KafkaFieldWriter;
 import io.millrace.coordinator.group.GroupCommand.PositionQuery;
 import io.millrace.coordinator.group.TopicPartitions;
 import io.millrace.model.retention.GroupPosition;
+import io.millrace.request.coordinator.KafkaFieldReader;
+import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

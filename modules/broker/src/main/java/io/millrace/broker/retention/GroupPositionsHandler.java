@@ -1,9 +1,5 @@
 package io.millrace.broker.retention;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
-import io.millrace.broker.request.SequentialHandler;
 import io.millrace.broker.share.ShareStateStore;
 import io.millrace.broker.share.ShareStateStore.SummaryResult;
 import io.millrace.coordinator.group.GroupCommand.PositionQuery;
@@ -15,6 +11,10 @@ import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.retention.GroupPosition;
 import io.millrace.replica.Shard;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.SequentialHandler;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

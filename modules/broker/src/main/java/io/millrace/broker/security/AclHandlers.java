@@ -1,7 +1,5 @@
 package io.millrace.broker.security;
 
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.controller.AccessCommand.CreateAcls;
 import io.millrace.metadata.controller.AccessCommand.DeleteAcls;
 import io.millrace.metadata.controller.AccessCommand.NewAcl;
@@ -13,6 +11,8 @@ import io.millrace.model.access.Acl;
 import io.millrace.model.access.AclFilter;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.RequestContext;
 import io.millrace.wire.LastAdministratorField;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,5 @@
 package io.millrace.broker.security;
 
-import io.millrace.broker.login.SaslMechanisms;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.controller.AccessCommand.AlterScramCredentials;
 import io.millrace.metadata.controller.AccessCommand.ScramChange;
 import io.millrace.metadata.controller.ControllerResponse;
@@ -15,6 +11,10 @@ import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.RequestContext;
+import io.millrace.request.login.SaslMechanisms;
 import io.millrace.wire.LastAdministratorField;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;

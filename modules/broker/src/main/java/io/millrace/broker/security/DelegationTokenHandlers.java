@@ -1,9 +1,5 @@
 package io.millrace.broker.security;
 
-import io.millrace.broker.login.DelegationTokenSecrets;
-import io.millrace.broker.request.EffectiveConfig;
-import io.millrace.broker.request.MetadataBarrier;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.DelegationTokenSettings;
 import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
@@ -18,6 +14,10 @@ import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.RequestContext;
+import io.millrace.request.login.DelegationTokenSecrets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.millrace.broker.security;
 
-import io.millrace.broker.request.EffectiveConfig;
 import io.millrace.config.DelegationTokenSettings;
 import io.millrace.metadata.controller.AccessCommand.DeleteExpiredTokens;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.EffectiveConfig;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

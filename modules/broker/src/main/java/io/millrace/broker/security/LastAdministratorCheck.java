@@ -1,6 +1,5 @@
 package io.millrace.broker.security;
 
-import io.millrace.broker.request.EffectiveConfig;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.TlsSettings;
 import io.millrace.metadata.image.ClusterImage;
@@ -12,6 +11,7 @@ import io.millrace.model.access.AclFilter;
 import io.millrace.model.access.AclSet;
 import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.PeerAddresses;
+import io.millrace.request.EffectiveConfig;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

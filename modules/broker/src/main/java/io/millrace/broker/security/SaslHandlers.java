@@ -1,7 +1,7 @@
 package io.millrace.broker.security;
 
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
+import io.millrace.request.RequestContext;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;

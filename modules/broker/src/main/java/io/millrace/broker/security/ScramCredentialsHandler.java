@@ -1,10 +1,10 @@
 package io.millrace.broker.security;
 
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package io.millrace.broker.share;
 
-import io.millrace.broker.request.EffectiveConfig;
-import io.millrace.broker.request.MetadataBarrier;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
@@ -27,6 +25,8 @@ import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.MetadataBarrier;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -1,11 +1,5 @@
 package io.millrace.broker.share;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.LeaderAppends;
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.FileTaskRunner;
-import io.millrace.broker.request.RecordRangeReader;
-import io.millrace.broker.request.RecordRangeReader.Chunk;
 import io.millrace.broker.share.DeadLetterTopics.Target;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.Topic;
@@ -22,6 +16,12 @@ import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.request.ColdReads;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.RecordRangeReader;
+import io.millrace.request.RecordRangeReader.Chunk;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.LeaderAppends;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.millrace.broker.share;
 
-import io.millrace.broker.request.ConcurrencyLimiter;
 import io.millrace.model.Promise;
+import io.millrace.request.ConcurrencyLimiter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;

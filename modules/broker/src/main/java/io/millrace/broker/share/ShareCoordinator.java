@@ -1,8 +1,5 @@
 package io.millrace.broker.share;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.CoordinatorKind;
-import io.millrace.broker.coordinator.CoordinatorRuntime;
 import io.millrace.coordinator.sharestate.ShareCommand;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.sharestate.SharePartition;
@@ -17,6 +14,9 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.replica.host.TaskExecutor;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.CoordinatorKind;
+import io.millrace.request.coordinator.CoordinatorRuntime;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

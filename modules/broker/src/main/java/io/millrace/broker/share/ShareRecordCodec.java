@@ -1,7 +1,5 @@
 package io.millrace.broker.share;
 
-import io.millrace.broker.coordinator.KafkaFieldReader;
-import io.millrace.broker.coordinator.KafkaFieldWriter;
 import io.millrace.coordinator.sharestate.DeliveryState;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareRecord;
@@ -13,6 +11,8 @@ import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.Ephemeral;
+import io.millrace.request.coordinator.KafkaFieldReader;
+import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.millrace.broker.share;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.CoordinatorLocation;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.CoordinatorLocation;
 import io.millrace.rpc.BrokerClient.Outcome;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.millrace.broker.share;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.sharestate.ShareCommand;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareResponse;
@@ -9,6 +7,8 @@ import io.millrace.coordinator.sharestate.ShareResponse.Done;
 import io.millrace.coordinator.sharestate.ShareResponse.Found;
 import io.millrace.coordinator.sharestate.ShareResponse.Refused;
 import io.millrace.model.Promise;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;

@@ -1,9 +1,9 @@
 package io.millrace.broker.share;
 
-import io.millrace.broker.request.ConcurrencyLimiter;
 import io.millrace.broker.share.ShareStateStore.SummaryResult;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
+import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.rpc.BrokerClient.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;

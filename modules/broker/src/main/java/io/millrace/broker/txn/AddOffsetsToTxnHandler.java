@@ -1,9 +1,5 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.CoordinatorRuntime;
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.coordinator.txn.TransactionMetadata;
 import io.millrace.coordinator.txn.TxnCommand.AddPartitions;
@@ -11,6 +7,10 @@ import io.millrace.coordinator.txn.TxnPartition;
 import io.millrace.coordinator.txn.TxnResponse;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.CoordinatorRuntime;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.List;
 import java.util.TreeSet;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;

@@ -1,8 +1,5 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.coordinator.txn.TransactionMetadata;
 import io.millrace.coordinator.txn.TxnCommand.AddPartitions;
@@ -12,6 +9,9 @@ import io.millrace.coordinator.txn.TxnResponse;
 import io.millrace.coordinator.txn.TxnResponse.Done;
 import io.millrace.coordinator.txn.TxnResponse.Verified;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.SortedSet;

@@ -1,14 +1,14 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.txn.TransactionMetadata;
 import io.millrace.coordinator.txn.TxnCommand.Describe;
 import io.millrace.coordinator.txn.TxnResponse;
 import io.millrace.coordinator.txn.TxnResponse.Described;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TopicData;

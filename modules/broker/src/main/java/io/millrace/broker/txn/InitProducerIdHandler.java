@@ -1,14 +1,14 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.ProducerIdAllocator;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.coordinator.txn.TxnCommand.InitProducerId;
 import io.millrace.coordinator.txn.TxnResponse;
 import io.millrace.coordinator.txn.TxnResponse.ProducerReady;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.ProducerIdAllocator;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.List;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;

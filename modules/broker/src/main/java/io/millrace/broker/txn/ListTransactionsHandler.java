@@ -1,15 +1,15 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.BoundedRegex;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.coordinator.txn.TransactionMetadata;
 import io.millrace.coordinator.txn.TxnCommand.ListAll;
 import io.millrace.coordinator.txn.TxnResponse;
 import io.millrace.coordinator.txn.TxnResponse.Listed;
 import io.millrace.coordinator.txn.TxnState;
 import io.millrace.model.Promise;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.BoundedRegex;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

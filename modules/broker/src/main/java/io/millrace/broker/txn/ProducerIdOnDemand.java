@@ -1,11 +1,11 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.request.ProducerIdAllocator;
 import io.millrace.coordinator.txn.TxnCommand;
 import io.millrace.coordinator.txn.TxnResponse;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
+import io.millrace.request.ProducerIdAllocator;
 import java.util.List;
 import java.util.function.Function;
 

@@ -1,12 +1,12 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.CoordinatorLocation;
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.coordinator.TxnCoordinatorClient;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.CoordinatorLocation;
+import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.rpc.BrokerClient.Outcome;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,5 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.CoordinatorKind;
-import io.millrace.broker.coordinator.CoordinatorRuntime;
-import io.millrace.broker.coordinator.TxnCoordinatorClient;
 import io.millrace.coordinator.txn.TxnCommand;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnPartition;
@@ -19,6 +15,10 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.replica.host.TaskExecutor;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.CoordinatorKind;
+import io.millrace.request.coordinator.CoordinatorRuntime;
+import io.millrace.request.coordinator.TxnCoordinatorClient;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

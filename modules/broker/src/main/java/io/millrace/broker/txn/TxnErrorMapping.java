@@ -1,7 +1,7 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.GroupErrorMapping;
-import io.millrace.broker.request.RequestContext;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Maps coordinator errors to codes that the transaction APIs may return and the client's version understands.

@@ -1,7 +1,5 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.BrokerClients;
-import io.millrace.broker.coordinator.GroupErrorMapping;
 import io.millrace.coordinator.txn.TxnCommand;
 import io.millrace.coordinator.txn.TxnPartition;
 import io.millrace.coordinator.txn.WriteMarkersTask;
@@ -9,6 +7,8 @@ import io.millrace.model.Promise;
 import io.millrace.model.statemachine.BackgroundTask;
 import io.millrace.replica.Shard;
 import io.millrace.replica.host.TaskExecutor;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.GroupErrorMapping;
 import io.millrace.rpc.BrokerClient.Outcome;
 import java.time.Duration;
 import java.util.Collection;

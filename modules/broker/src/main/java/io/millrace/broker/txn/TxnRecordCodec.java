@@ -1,7 +1,5 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.KafkaFieldReader;
-import io.millrace.broker.coordinator.KafkaFieldWriter;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.coordinator.txn.ProducerIdentity;
 import io.millrace.coordinator.txn.TransactionMetadata;
@@ -13,6 +11,8 @@ import io.millrace.coordinator.txn.TxnRecord.TransactionalIdExpired;
 import io.millrace.coordinator.txn.TxnState;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.Ephemeral;
+import io.millrace.request.coordinator.KafkaFieldReader;
+import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.coordinator.TxnMarkerAppender;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.PartitionLookup;
-import io.millrace.broker.request.RequestContext;
 import io.millrace.model.Promise;
 import io.millrace.replica.TransactionEnd;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.PartitionLookup;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.TxnMarkerAppender;
 import java.util.ArrayList;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;

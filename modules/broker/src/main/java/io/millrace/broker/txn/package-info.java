@@ -9,7 +9,7 @@
 /// - **Records** [TxnRecordCodec] writes them as Kafka does.
 /// - **Markers** [TxnMarkerSender] and [WriteTxnMarkersMessages] send them to the partition leaders, which handle
 ///   them in [WriteTxnMarkersHandler].
-/// - **Other brokers** [io.millrace.broker.coordinator.BrokerClients] connects to them;
+/// - **Other brokers** [io.millrace.request.coordinator.BrokerClients] connects to them;
 ///   [RemoteTxnCoordinatorClient] asks a transaction's coordinator whether a partition belongs to the transaction.
 ///
 /// Read [TransactionCoordinator] first, then any handler.

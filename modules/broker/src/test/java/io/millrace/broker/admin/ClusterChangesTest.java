@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.millrace.broker.MemoryLog;
 import io.millrace.broker.TestRequests;
-import io.millrace.broker.request.AutoTopicCreator;
-import io.millrace.broker.request.MetadataBarrier;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.MetadataBarrier;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.TestRequests;
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.coordinator.delivery.DeliveryLimits;
 import io.millrace.coordinator.delivery.DeliveryOrder;
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.delivery.OrderedRecords;
 import io.millrace.coordinator.delivery.RetryBackoff;
 import io.millrace.model.Promise;
+import io.millrace.request.ColdReads;
+import io.millrace.request.FileTaskRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.TestConnection;
 import io.millrace.broker.TestFrame;
-import io.millrace.broker.request.ColdReads;
-import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.disk.FileSlice;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
@@ -18,6 +16,9 @@ import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.request.ColdReads;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.SessionLimits;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.DurableOffsetsMessage;
 import io.millrace.rpc.RpcCaller;
@@ -74,7 +75,7 @@ class FollowerFetchHandlerTest {
         follower = new TestConnection(fixture.loops.getFirst(), "CLUSTER");
         var coldReads = new ColdReads(new FileTaskRunner(fixture.logDirectory::runOnFileThread));
         handler = new FetchHandler(
-                fixture.shards, coldReads, fixture.clock, ANY, new FetchHandler.SessionLimits(10, 100), new Random(1));
+                fixture.shards, coldReads, fixture.clock, ANY, new SessionLimits(10, 100), new Random(1));
     }
 
     @AfterEach

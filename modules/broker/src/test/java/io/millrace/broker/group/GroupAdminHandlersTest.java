@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.MemoryLog;
 import io.millrace.broker.TestRequests;
-import io.millrace.broker.coordinator.CoordinatorRuntime;
-import io.millrace.broker.coordinator.FindCoordinatorHandler;
-import io.millrace.broker.request.AutoTopicCreator;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.coordinator.CoordinatorRuntime;
+import io.millrace.request.coordinator.FindCoordinatorHandler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

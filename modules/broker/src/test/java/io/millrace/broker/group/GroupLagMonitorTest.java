@@ -3,12 +3,12 @@ package io.millrace.broker.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.Promise;
+import io.millrace.request.FileTaskRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.broker.TestRequests;
-import io.millrace.broker.request.ApiHandler;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
@@ -16,6 +15,7 @@ import io.millrace.metadata.image.TopicView;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
+import io.millrace.request.ApiHandler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -4,13 +4,13 @@ import static io.millrace.broker.BrokerFixture.ORDERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.request.FileTaskRunner;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupTask;
 import io.millrace.coordinator.group.ShareGroupCommand.ShareStateCreated;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.request.FileTaskRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

@@ -4,8 +4,8 @@ import static io.millrace.broker.TestRequests.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.TestRequests;
-import io.millrace.broker.coordinator.TxnCoordinatorClient.VerificationRequest;
 import io.millrace.model.Promise;
+import io.millrace.request.coordinator.TxnCoordinatorClient.VerificationRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

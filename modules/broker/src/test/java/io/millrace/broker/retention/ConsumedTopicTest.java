@@ -2,12 +2,12 @@ package io.millrace.broker.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.coordinator.CoordinatorRuntime;
 import io.millrace.broker.retention.ConsumedTopic.Slowest;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.retention.GroupPosition;
+import io.millrace.request.coordinator.CoordinatorRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.TestRequests;
-import io.millrace.broker.coordinator.CoordinatorRuntime;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.share.ShareStateStore;
 import io.millrace.coordinator.assign.PartitionSet;
@@ -28,6 +27,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
+import io.millrace.request.coordinator.CoordinatorRuntime;
 import io.millrace.rpc.BrokerClient;
 import java.io.IOException;
 import java.nio.file.Path;

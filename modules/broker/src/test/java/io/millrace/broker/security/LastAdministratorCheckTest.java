@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.TestRequests;
-import io.millrace.broker.login.TestUser;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataRecord;
@@ -22,6 +21,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.PeerAddresses;
+import io.millrace.request.login.TestUser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.MemoryLog;
 import io.millrace.broker.TestRequests;
-import io.millrace.broker.login.TestUser;
-import io.millrace.broker.request.ApiHandler;
-import io.millrace.broker.request.MetadataBarrier;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.replica.Shards;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.MetadataBarrier;
+import io.millrace.request.login.TestUser;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

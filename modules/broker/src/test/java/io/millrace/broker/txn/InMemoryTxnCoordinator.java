@@ -1,6 +1,5 @@
 package io.millrace.broker.txn;
 
-import io.millrace.broker.request.ProducerIdAllocator;
 import io.millrace.coordinator.txn.TxnCommand;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnPartition;
@@ -10,6 +9,7 @@ import io.millrace.coordinator.txn.WriteMarkersTask;
 import io.millrace.model.Promise;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.replica.Shard;
+import io.millrace.request.ProducerIdAllocator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.coordinator.BrokerClients;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.coordinator.txn.TxnCommand;
 import io.millrace.coordinator.txn.TxnPartition;
@@ -13,6 +12,7 @@ import io.millrace.coordinator.txn.WriteMarkersTask;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.Promise;
+import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.BrokerClient.Outcome;
 import java.io.IOException;

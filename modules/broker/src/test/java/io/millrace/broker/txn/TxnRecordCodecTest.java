@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.millrace.broker.coordinator.KafkaFieldWriter;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.coordinator.txn.ProducerIdentity;
 import io.millrace.coordinator.txn.TransactionMetadata;
@@ -22,6 +21,7 @@ import io.millrace.coordinator.txn.TxnStateMachine;
 import io.millrace.coordinator.txn.WriteMarkersTask;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.Ephemeral;
+import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;

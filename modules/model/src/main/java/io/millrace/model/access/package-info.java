@@ -5,7 +5,7 @@
 ///
 /// - **Responsible for** Kafka's rules of access control.
 /// - **Not responsible for** which rights a request needs: that is `broker.access`. Who the client is: that is
-///   `broker.login`.
+///   `request.login`.
 /// - **Used by** `metadata`, which stores ACLs; `broker`; and `cli`, which explains decisions.
 /// - **Thread** everything is immutable.
 @NullMarked

@@ -2,8 +2,8 @@ package io.millrace.node.token;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.millrace.broker.login.TokenVerifier;
 import io.millrace.model.Clock;
+import io.millrace.request.login.TokenVerifier;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.millrace.node.token;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.login.TokenVerifier.Result;
 import io.millrace.model.Clock;
+import io.millrace.request.login.TokenVerifier.Result;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;

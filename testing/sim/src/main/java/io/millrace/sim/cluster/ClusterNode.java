@@ -1,10 +1,6 @@
 package io.millrace.sim.cluster;
 
 import io.millrace.broker.BrokerContext;
-import io.millrace.broker.login.DelegationTokenSecrets;
-import io.millrace.broker.request.DiskUsage;
-import io.millrace.broker.request.EffectiveConfig;
-import io.millrace.broker.request.NodeSettingsCheck;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
 import io.millrace.config.LayeredServerConfig;
@@ -39,6 +35,10 @@ import io.millrace.quorum.QuorumContext;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.RecordScannerPool;
 import io.millrace.replica.ShardContext;
+import io.millrace.request.DiskUsage;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.NodeSettingsCheck;
+import io.millrace.request.login.DelegationTokenSecrets;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerIdentity;

@@ -267,7 +267,7 @@ class ClusterMutationTest {
                 new Mutation(
                         "never tell the group coordinator how a transaction ended",
                         "T5 L4",
-                        "broker.coordinator.CoordinatorShard",
+                        "request.coordinator.CoordinatorShard",
                         "endTransaction",
                         new RemoveCall("ifPresent"),
                         7),

@@ -1,6 +1,0 @@
-/// Runs group and transaction coordinators on the partitions of their internal topics. Read [CoordinatorRuntime]
-/// first.
-@NullMarked
-package io.millrace.broker.coordinator;
-
-import org.jspecify.annotations.NullMarked;

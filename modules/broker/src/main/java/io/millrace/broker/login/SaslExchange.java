@@ -1,8 +1,0 @@
-package io.millrace.broker.login;
-
-/// The messages of one login, of one mechanism.
-interface SaslExchange {
-
-    /// Takes the next message of the client.
-    LoginStep respond(byte[] message);
-}

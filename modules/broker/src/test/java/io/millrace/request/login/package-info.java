@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.request.login;
+
+import org.jspecify.annotations.NullMarked;

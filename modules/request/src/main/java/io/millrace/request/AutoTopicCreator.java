@@ -1,0 +1,246 @@
+package io.millrace.request;
+
+import io.millrace.config.CoordinatorSettings;
+import io.millrace.config.ServerSettings;
+import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.TopicCommand.CreateTopics;
+import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
+import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.placement.NodeSettings;
+import io.millrace.metadata.quota.QuotaType;
+import io.millrace.model.Promise;
+import io.millrace.model.access.Operation;
+import io.millrace.quorum.Quorum;
+import io.millrace.replica.Shard;
+import io.millrace.replica.Shards;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Creates topics on demand: those that clients request metadata for (`auto.create.topics.enable`), and the
+/// internal topics of the coordinators.
+public final class AutoTopicCreator {
+
+    /// The minimum for all topics here. Kafka allows less for `__transaction_state`.
+    private static final int MIN_SEGMENT_BYTES = 1 << 20;
+
+    /// Enough for the event loops of a node to share the work.
+    private static final int DELAY_PARTITIONS = 16;
+
+    /// Small, so that deleted records do not take space for long.
+    private static final int DELAY_SEGMENT_BYTES = 16 << 20;
+
+    private final Quorum quorum;
+    private final MetadataBarrier barrier;
+    private final EffectiveConfig configs;
+    private final Supplier<Uuid> newIds;
+
+    public AutoTopicCreator(Quorum quorum, Shards shards, EffectiveConfig configs, Supplier<Uuid> newIds) {
+        this.quorum = quorum;
+        this.barrier = new MetadataBarrier(quorum, shards);
+        this.configs = configs;
+        this.newIds = newIds;
+    }
+
+    /// An id for a topic to be created.
+    public Uuid newTopicId() {
+        return newIds.get();
+    }
+
+    /// The partition count and replication factor of topics that are created without them.
+    public CreationDefaults creationDefaults(ClusterImage image) {
+        var values = configs.serverValues(image);
+        return new CreationDefaults(
+                values.get(ServerSettings.NUM_PARTITIONS), values.get(ServerSettings.REPLICATION_FACTOR));
+    }
+
+    public static boolean isValidName(String name) {
+        return TopicNameRules.validate(name).isEmpty();
+    }
+
+    /// Creates the topics of `names`, as far as the settings and the client's rights allow it.
+    ///
+    /// @return completes when the created topics can be used; contains an error for each topic that does not exist
+    public Promise<Map<String, Errors>> createAllowed(RequestContext context, Set<String> names) {
+        boolean isAutoCreateEnabled = configs.serverValues(context.image()).get(ServerSettings.AUTO_CREATE_TOPICS);
+        var newTopics = new ArrayList<NewTopic>();
+        var refused = new HashMap<String, Errors>();
+        for (var name : names) {
+            var internal = internalTopic(context.image(), name);
+            if (isAutoCreateEnabled && !mayCreate(context, name)) {
+                refused.put(name, Errors.TOPIC_AUTHORIZATION_FAILED);
+            } else if (internal != null) {
+                newTopics.add(internal);
+            } else if (!isValidName(name)) {
+                refused.put(name, Errors.INVALID_TOPIC_EXCEPTION);
+            } else if (!isAutoCreateEnabled || TopicNameRules.isInternal(name)) {
+                refused.put(name, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            } else {
+                countNewTopic(context);
+                newTopics.add(new NewTopic(name, newTopicId(), -1, -1, List.of(), List.of()));
+            }
+        }
+        return newTopics.isEmpty() ? Promise.completed(refused) : createAll(context.shard(), newTopics, refused);
+    }
+
+    private static boolean mayCreate(RequestContext context, String topic) {
+        return context.access().allowsInCluster(Operation.CREATE)
+                || context.access().allowsForTopic(Operation.CREATE, topic);
+    }
+
+    /// Adds the errors to `refused`.
+    private Promise<Map<String, Errors>> createAll(Shard caller, List<NewTopic> topics, Map<String, Errors> refused) {
+        return create(caller, topics).map(codes -> {
+            codes.forEach((name, code) -> {
+                if (code != Errors.NONE && code != Errors.TOPIC_ALREADY_EXISTS) refused.put(name, code);
+            });
+            return refused;
+        });
+    }
+
+    /// The client did not ask for a new topic, so it is not refused one, but may have to pause.
+    private void countNewTopic(RequestContext context) {
+        var quotas = context.quotas();
+        if (quotas == null) return;
+        quotas.use(
+                QuotaType.CONTROLLER_MUTATION_RATE,
+                creationDefaults(context.image()).partitions());
+    }
+
+    /// Creates the internal topic in which coordinators store their records, unless it exists. The client needs no
+    /// right for that.
+    ///
+    /// @param caller the shard of the calling loop, on which the promise completes
+    /// @return NONE if the topic exists afterwards, or the reason why it could not be created
+    public Promise<Errors> createInternal(Shard caller, String topic) {
+        if (caller.image().readableTopic(topic).isPresent()) return Promise.completed(Errors.NONE);
+        var internal = internalTopic(caller.image(), topic);
+        if (internal == null) throw new IllegalArgumentException(topic + " is not the topic of a coordinator");
+        return createAll(caller, List.of(internal), new HashMap<>())
+                .map(refused -> refused.getOrDefault(topic, Errors.NONE));
+    }
+
+    /// Null if no coordinator stores its records in a topic of this name.
+    private @Nullable NewTopic internalTopic(ClusterImage image, String name) {
+        return switch (name) {
+            case TopicNameRules.CONSUMER_OFFSETS -> offsetsTopic(image);
+            case TopicNameRules.TRANSACTION_STATE -> transactionStateTopic(image);
+            case TopicNameRules.SHARE_GROUP_STATE -> shareStateTopic(image);
+            case TopicNameRules.DELAYED_RECORDS -> delayedRecordsTopic(image);
+            default -> null;
+        };
+    }
+
+    /// The replication factor is the configured one, or the number of nodes if that is smaller: consumer groups
+    /// must also work in a small cluster.
+    private NewTopic offsetsTopic(ClusterImage image) {
+        var values = configs.serverValues(image);
+        int partitions = values.get(CoordinatorSettings.OFFSETS_PARTITIONS);
+        int replicas = Math.clamp(
+                NodeSettings.countTakingReplicas(image), 1, values.get(CoordinatorSettings.OFFSETS_REPLICATION));
+        int segmentBytes = values.get(CoordinatorSettings.OFFSETS_SEGMENT_BYTES);
+        var config = List.of(
+                new ConfigEntry("cleanup.policy", "compact"),
+                new ConfigEntry("compression.type", "producer"),
+                new ConfigEntry("segment.bytes", Integer.toString(segmentBytes)));
+        return new NewTopic(TopicNameRules.CONSUMER_OFFSETS, newTopicId(), partitions, replicas, List.of(), config);
+    }
+
+    private NewTopic transactionStateTopic(ClusterImage image) {
+        var values = configs.serverValues(image);
+        int segmentBytes = Math.max(MIN_SEGMENT_BYTES, values.get(CoordinatorSettings.TRANSACTION_SEGMENT_BYTES));
+        return stateTopic(
+                image,
+                TopicNameRules.TRANSACTION_STATE,
+                values.get(CoordinatorSettings.TRANSACTION_PARTITIONS),
+                values.get(CoordinatorSettings.TRANSACTION_REPLICATION),
+                values.get(CoordinatorSettings.TRANSACTION_MIN_ISR),
+                List.of(
+                        new ConfigEntry("cleanup.policy", "compact"),
+                        new ConfigEntry("compression.type", "uncompressed"),
+                        new ConfigEntry("segment.bytes", Integer.toString(segmentBytes))));
+    }
+
+    /// Not compacted, because its records depend on each other. The share coordinator deletes old ones, and
+    /// nothing else may: so no retention applies, whatever the server's defaults are.
+    private NewTopic shareStateTopic(ClusterImage image) {
+        var values = configs.serverValues(image);
+        int segmentBytes = Math.max(MIN_SEGMENT_BYTES, values.get(CoordinatorSettings.SHARE_SEGMENT_BYTES));
+        return stateTopic(
+                image,
+                TopicNameRules.SHARE_GROUP_STATE,
+                values.get(CoordinatorSettings.SHARE_PARTITIONS),
+                values.get(CoordinatorSettings.SHARE_REPLICATION),
+                values.get(CoordinatorSettings.SHARE_MIN_ISR),
+                List.of(
+                        new ConfigEntry("cleanup.policy", "delete"),
+                        new ConfigEntry("compression.type", "producer"),
+                        new ConfigEntry("retention.bytes", "-1"),
+                        new ConfigEntry("retention.ms", "-1"),
+                        new ConfigEntry("segment.bytes", Integer.toString(segmentBytes))));
+    }
+
+    /// As safe as the states of transactions. The leaders of its partitions delete what they do not need any more,
+    /// and nothing else may. The timestamp of a record is the time at which it is due. All settings that matter for
+    /// this are set here, because otherwise the defaults of the server would apply.
+    private NewTopic delayedRecordsTopic(ClusterImage image) {
+        var values = configs.serverValues(image);
+        return stateTopic(
+                image,
+                TopicNameRules.DELAYED_RECORDS,
+                DELAY_PARTITIONS,
+                values.get(CoordinatorSettings.TRANSACTION_REPLICATION),
+                values.get(CoordinatorSettings.TRANSACTION_MIN_ISR),
+                List.of(
+                        new ConfigEntry("cleanup.policy", "delete"),
+                        new ConfigEntry("compression.type", "producer"),
+                        new ConfigEntry("durability", "fsync"),
+                        new ConfigEntry("message.timestamp.type", "CreateTime"),
+                        new ConfigEntry("retention.bytes", "-1"),
+                        new ConfigEntry("retention.ms", "-1"),
+                        new ConfigEntry("segment.bytes", Integer.toString(DELAY_SEGMENT_BYTES)),
+                        new ConfigEntry("unclean.leader.election.enable", "false")));
+    }
+
+    /// The replication factor is limited by the number of nodes as well. `min.insync.replicas` is the configured
+    /// value, or the replication factor if that is smaller, so that what is committed survives the loss of a node.
+    private NewTopic stateTopic(
+            ClusterImage image, String name, int partitions, int replication, int minInSync, List<ConfigEntry> config) {
+        int replicas = Math.clamp(NodeSettings.countTakingReplicas(image), 1, replication);
+        var all = new ArrayList<>(config);
+        all.add(new ConfigEntry("min.insync.replicas", Integer.toString(Math.min(replicas, minInSync))));
+        return new NewTopic(name, newTopicId(), partitions, replicas, List.of(), List.copyOf(all));
+    }
+
+    private Promise<Map<String, Errors>> create(Shard caller, List<NewTopic> topics) {
+        var image = caller.image();
+        return quorum.submit(
+                        new CreateTopics(
+                                topics, creationDefaults(image), image.topics().size(), false),
+                        caller.loop())
+                .flatMap(result -> {
+                    var codes = new HashMap<String, Errors>();
+                    if (!(result instanceof ControllerResponse.TopicsCreated(var created))) {
+                        topics.forEach(topic -> codes.put(topic.name(), Errors.LEADER_NOT_AVAILABLE));
+                        return Promise.completed(codes);
+                    }
+                    created.forEach(topic -> codes.put(topic.name(), topic.code()));
+                    return barrier.whenUsable(
+                                    caller,
+                                    created.stream()
+                                            .filter(topic -> topic.topic() != null)
+                                            .map(topic -> topic.topic().id())
+                                            .toList())
+                            .map(_ -> codes);
+                });
+    }
+}

@@ -1,0 +1,132 @@
+package io.millrace.request;
+
+import io.millrace.metadata.image.QuotaEntity;
+import io.millrace.net.Connection;
+import io.millrace.request.login.SaslLogin;
+import io.millrace.request.quota.ClientQuotas;
+import io.millrace.rpc.PeerConnection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/// The broker's state of one client connection: who the client is, cleanup actions that run when it closes, and a
+/// limiter for its log lookups. Belongs to the connection's loop.
+public final class ConnectionState {
+
+    private static final int MAX_CONCURRENT_LOOKUPS = 2;
+
+    /// Quotas are looked up again for a connection that uses more client ids, such as one of a proxy.
+    private static final int MAX_CLIENT_IDS = 16;
+
+    private final Set<Runnable> cleanups = new LinkedHashSet<>();
+    private @Nullable ConcurrencyLimiter lookupLimiter;
+    private @Nullable SaslLogin login;
+    private KafkaPrincipal principal = KafkaPrincipal.ANONYMOUS;
+
+    /// By client id.
+    private final Map<String, ClientQuotas> quotas = new HashMap<>();
+
+    private @Nullable Access access;
+    private boolean isNode;
+
+    /// The state attached to `connection`; created at the first call.
+    public static ConnectionState of(Connection connection) {
+        if (connection.attachment() instanceof ConnectionState existing) return existing;
+        var state = new ConnectionState();
+        connection.attach(state);
+        return state;
+    }
+
+    /// Runs `cleanup` when the connection closes, unless [#removeCleanup] removes it before.
+    public void addCleanup(Runnable cleanup) {
+        cleanups.add(cleanup);
+    }
+
+    public void removeCleanup(Runnable cleanup) {
+        cleanups.remove(cleanup);
+    }
+
+    /// Who the client is: the user that has logged in, or the name in its certificate. `User:ANONYMOUS` for a
+    /// client without either.
+    public KafkaPrincipal principal() {
+        return principal;
+    }
+
+    public void setPrincipal(KafkaPrincipal principal) {
+        this.principal = principal;
+        access = null;
+    }
+
+    /// Whether the client is a node of this cluster: it has no quotas, and what it does is not that of a user.
+    public static boolean isNode(Connection connection) {
+        return connection instanceof PeerConnection || of(connection).isNode;
+    }
+
+    /// The client is a node of this cluster.
+    public void setNode() {
+        isNode = true;
+    }
+
+    /// What the client may do; created when it is needed first, and anew for another principal.
+    Access access(Supplier<Access> newAccess) {
+        if (access == null) access = newAccess.get();
+        return access;
+    }
+
+    /// On a listener with SASL.
+    public SaslLogin login() {
+        if (login == null) throw new IllegalStateException("this listener has no logins");
+        return login;
+    }
+
+    /// Whether the client has to log in before it can send requests.
+    public boolean awaitsLogin() {
+        return login != null && !login.hasUser();
+    }
+
+    /// Whether the client has logged in as a user with a password in the metadata.
+    public boolean isStoredUser() {
+        return login != null && login.isStoredUser();
+    }
+
+    /// Why the client has to log in, or to log in again; empty if it need not.
+    public String loginRefusal(long nowNs) {
+        return login == null ? "" : login.refusal(nowNs);
+    }
+
+    public void setLogin(SaslLogin login) {
+        this.login = login;
+    }
+
+    /// The quotas that apply to requests of this user and client id.
+    ///
+    /// @param all the quotas of the cluster
+    public ClientQuotas quotas(Map<QuotaEntity, Map<String, Double>> all, String user, String clientId) {
+        var known = quotas.get(clientId);
+        if (known != null && known.isFor(all, user)) return known;
+        if (quotas.size() >= MAX_CLIENT_IDS) quotas.clear();
+        var current = new ClientQuotas(all, user, clientId);
+        quotas.put(clientId, current);
+        return current;
+    }
+
+    /// Limits this client's concurrent log lookups, so that one client cannot occupy all file threads.
+    public ConcurrencyLimiter lookupLimiter() {
+        if (lookupLimiter == null) {
+            lookupLimiter = new ConcurrencyLimiter(MAX_CONCURRENT_LOOKUPS);
+            addCleanup(lookupLimiter::close);
+        }
+        return lookupLimiter;
+    }
+
+    public void onClosed() {
+        var all = List.copyOf(cleanups);
+        cleanups.clear();
+        all.forEach(Runnable::run);
+    }
+}

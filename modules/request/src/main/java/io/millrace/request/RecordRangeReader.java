@@ -1,0 +1,237 @@
+package io.millrace.request;
+
+import io.millrace.disk.FileSlice;
+import io.millrace.log.ColdLookup;
+import io.millrace.log.LogSlice;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.Promise;
+import io.millrace.model.record.BatchParser;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.model.record.RecordReader;
+import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.replica.Partition;
+import io.millrace.replica.ReadContext;
+import io.millrace.replica.ReadResult;
+import io.millrace.replica.Shard;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads records of a partition that this node leads. Belongs to the partition's loop, but a file thread parses the
+/// records if they are compressed, or more than a few.
+public final class RecordRangeReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecordRangeReader.class);
+
+    private static final int READ_BYTES = 256 << 10;
+
+    /// The event loop itself parses batches up to this size, if they are not compressed.
+    private static final int MAX_BYTES_ON_LOOP = 16 << 10;
+
+    private static final long RETRY_DELAY_NS = 20_000_000;
+
+    /// The result of [#read].
+    public sealed interface Chunk {
+
+        /// @param records    copies, in order; offsets without a record are missing
+        /// @param nextOffset where to go on
+        record Records(List<LogRecord> records, long nextOffset) implements Chunk {}
+
+        /// @param code `CORRUPT_MESSAGE` if the first batch can never be read, see [#endOfBatch]
+        record Failed(Errors code) implements Chunk {}
+    }
+
+    /// What to read, see [#read].
+    private record Request(
+            Shard owner, Partition partition, OffsetRange offsets, LongPredicate isWanted, long maxBytes) {}
+
+    private final RecordReader reader;
+    private final ColdReads coldReads;
+
+    public RecordRangeReader(RecordReader reader, ColdReads coldReads) {
+        this.reader = reader;
+        this.coldReads = coldReads;
+    }
+
+    /// Reads the first records of a range, up to `maxBytes`, but at least one.
+    ///
+    /// @param offsets  not empty
+    /// @param isWanted which offsets of them are wanted; may be called on a file thread
+    public Promise<Chunk> read(
+            Shard owner, Partition partition, OffsetRange offsets, LongPredicate isWanted, long maxBytes) {
+        return read(new Request(owner, partition, offsets, isWanted, maxBytes));
+    }
+
+    private Promise<Chunk> read(Request request) {
+        var offsets = request.offsets();
+        return switch (request.partition().read(new ReadContext.Local(), offsets.first(), READ_BYTES, true)) {
+            case ReadResult.Refused refused -> {
+                long start = refused.logStartOffset();
+                boolean isDeleted = refused.code() == Errors.OFFSET_OUT_OF_RANGE && start > offsets.first();
+                yield Promise.completed(
+                        isDeleted
+                                ? new Chunk.Records(List.of(), Math.min(start, offsets.end()))
+                                : new Chunk.Failed(refused.code()));
+            }
+            case ReadResult.Diverged _ -> Promise.completed(new Chunk.Failed(Errors.NOT_LEADER_OR_FOLLOWER));
+            case ReadResult.Cold(var lookup) -> load(request, lookup);
+            case ReadResult.Records records -> {
+                var slice = records.slice();
+                yield slice == null
+                        ? Promise.completed(new Chunk.Records(List.of(), offsets.end()))
+                        : parse(request, slice);
+            }
+        };
+    }
+
+    /// Loads records that are not in memory, then reads again.
+    private Promise<Chunk> load(Request request, ColdLookup lookup) {
+        var partition = request.partition();
+        return coldReads
+                .load(request.owner(), lookup)
+                .map(loading -> loading.flatMap(loaded -> partition
+                        .reader()
+                        .completeLookup(loaded)
+                        .map(refused -> Promise.<Chunk>completed(new Chunk.Failed(refused.code())))
+                        .orElseGet(() -> read(request))))
+                .orElseGet(() -> readLater(request));
+    }
+
+    /// The file threads are busy.
+    private Promise<Chunk> readLater(Request request) {
+        var later = new Promise<Chunk>();
+        request.owner().loop().schedule(RETRY_DELAY_NS, () -> read(request).thenAccept(later::complete));
+        return later;
+    }
+
+    private Promise<Chunk> parse(Request request, LogSlice slice) {
+        var bytes = slice.fileSlice();
+        if (bytes.remainingBytes() <= MAX_BYTES_ON_LOOP && !hasCompressedBatches(slice)) {
+            var chunk = parseNow(request, bytes);
+            bytes.release();
+            return Promise.completed(chunk);
+        }
+        var parsing = coldReads.<Chunk>run(
+                request.owner(), () -> parseNow(request, bytes), new Chunk.Failed(Errors.KAFKA_STORAGE_ERROR));
+        if (parsing.isEmpty()) {
+            bytes.release();
+            return readLater(request);
+        }
+        return parsing.get().map(chunk -> {
+            bytes.release();
+            return chunk;
+        });
+    }
+
+    private static boolean hasCompressedBatches(LogSlice slice) {
+        try {
+            var batches = slice.batches();
+            while (batches.next()) if (batches.header().isCompressed()) return true;
+            return false;
+        } catch (IOException e) {
+            return true; // reading it again says why
+        }
+    }
+
+    /// If a batch cannot be read, the result is what was found before.
+    private Chunk parseNow(Request request, FileSlice bytes) {
+        var collected = new Collected(request);
+        try {
+            parse(bytes.readFully(), collected);
+        } catch (IOException | MalformedRecords e) {
+            if (!collected.hasAdvanced()) {
+                LOG.warn(
+                        "cannot read the records of partition {} from offset {}",
+                        request.partition(),
+                        request.offsets().first(),
+                        e);
+                return new Chunk.Failed(
+                        e instanceof MalformedRecords ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR);
+            }
+        }
+        return new Chunk.Records(
+                List.copyOf(collected.records),
+                Math.min(collected.nextOffset, request.offsets().end()));
+    }
+
+    private void parse(ByteBuffer bytes, Collected collected) throws IOException, MalformedRecords {
+        int position = bytes.position();
+        while (!collected.isDone() && bytes.limit() - position >= RecordBatch.HEADER_BYTES) {
+            var batch = new RecordBatch(bytes, position);
+            if (bytes.limit() - position < batch.sizeBytes()) break;
+            var flaw = BatchParser.validateStored(batch);
+            if (!flaw.isEmpty()) throw new IOException("corrupt batch: " + flaw);
+            if (!batch.isControl()) reader.read(batch, collected::add);
+            collected.onBatchEnd(batch.endOffset());
+            position += batch.sizeBytes();
+        }
+        if (!collected.hasAdvanced()) throw new IOException("no complete batch");
+    }
+
+    /// Where the batch with `offset` ends, also if its records cannot be read. If not even that is known, the next
+    /// offset.
+    public long endOfBatch(Partition partition, long offset) {
+        var read = partition.read(new ReadContext.Local(), offset, 1, true);
+        if (!(read instanceof ReadResult.Records records) || records.slice() == null) {
+            if (read instanceof ReadResult.Cold(var lookup)) lookup.release();
+            return offset + 1;
+        }
+        var slice = records.slice();
+        try {
+            var batches = slice.batches();
+            return batches.next() ? Math.max(offset + 1, batches.header().endOffset()) : offset + 1;
+        } catch (IOException e) {
+            LOG.warn("cannot read the batch of partition {} at offset {}", partition, offset, e);
+            return offset + 1;
+        } finally {
+            slice.fileSlice().release();
+        }
+    }
+
+    /// The records so far.
+    private static final class Collected {
+
+        private final Request request;
+        private final List<LogRecord> records = new ArrayList<>();
+        private long sizeBytes;
+        private long nextOffset;
+        private boolean isFull;
+
+        private Collected(Request request) {
+            this.request = request;
+            this.nextOffset = request.offsets().first();
+        }
+
+        private void add(LogRecord record) {
+            long offset = record.offset();
+            if (isFull
+                    || !request.offsets().contains(offset)
+                    || !request.isWanted().test(offset)) return;
+            var copy = record.copy();
+            long size = copy.sizeBytes();
+            isFull = !records.isEmpty() && sizeBytes + size > request.maxBytes();
+            if (isFull) return;
+            records.add(copy);
+            sizeBytes += size;
+            nextOffset = offset + 1;
+        }
+
+        private void onBatchEnd(long endOffset) {
+            if (!isFull) nextOffset = Math.max(nextOffset, endOffset);
+        }
+
+        private boolean hasAdvanced() {
+            return nextOffset > request.offsets().first();
+        }
+
+        private boolean isDone() {
+            return isFull || nextOffset >= request.offsets().end();
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package io.millrace.request;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.access.Client;
+import io.millrace.model.access.MissingRight;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
+import io.millrace.net.Connection;
+import io.millrace.net.Frame;
+import io.millrace.replica.Shard;
+import io.millrace.request.quota.RequestQuotas;
+import io.millrace.wire.Request;
+import io.millrace.wire.RequestTooLargeException;
+import java.util.EnumSet;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/// The context of one request in progress: header, connection, shard, reserved memory and metrics.
+public final class RequestContext {
+
+    /// If a request reserves more memory than this, the memory is also released when the connection closes, and
+    /// not only with the response.
+    private static final long MIN_CLEANUP_BYTES = 64 << 10;
+
+    private final Request request;
+    private final Connection connection;
+    private final Shard shard;
+    private final Frame frame;
+    private final ApiMetrics metrics;
+    private final RequestMemory memory;
+
+    private long reservedBytes;
+
+    /// The cleanup action that releases the memory if the connection closes before the response; null if not
+    /// registered.
+    private @Nullable Runnable cleanup;
+
+    private @Nullable RequestQuotas quotas;
+
+    /// The errors in the response. Guarded by this object: other loops report errors too.
+    private @Nullable Set<Errors> errors;
+
+    private Access access = Access.UNLIMITED;
+    private boolean isFrameTaken;
+    private boolean expectsNoResponse;
+
+    public RequestContext(
+            Request request,
+            Connection connection,
+            Shard shard,
+            Frame frame,
+            ApiMetrics metrics,
+            RequestMemory memory) {
+        this.request = request;
+        this.connection = connection;
+        this.shard = shard;
+        this.frame = frame;
+        this.metrics = metrics;
+        this.memory = memory;
+    }
+
+    public String api() {
+        return request.api().name;
+    }
+
+    /// Counts the request when its response is ready.
+    public void countRequest(long elapsedNs) {
+        metrics.countRequest(elapsedNs);
+    }
+
+    /// The quotas of the client; null if none applies to it.
+    public @Nullable RequestQuotas quotas() {
+        return quotas;
+    }
+
+    public void setQuotas(RequestQuotas quotas) {
+        this.quotas = quotas;
+    }
+
+    public short version() {
+        return request.version();
+    }
+
+    /// The client id from the request header; empty if there is none.
+    public String clientId() {
+        var id = request.clientId();
+        return id == null ? "" : id;
+    }
+
+    /// The client's address in the form that Kafka shows, for example `/127.0.0.1`.
+    public String clientHost() {
+        var address = connection.remoteAddress().getAddress();
+        return address == null ? "" : "/" + address.getHostAddress();
+    }
+
+    public Connection connection() {
+        return connection;
+    }
+
+    public ConnectionState connectionState() {
+        return ConnectionState.of(connection);
+    }
+
+    /// Who sends the request, see [ConnectionState#principal].
+    public KafkaPrincipal principal() {
+        return connectionState().principal();
+    }
+
+    /// What the sender of this request may do, at this moment.
+    public Access access() {
+        return access;
+    }
+
+    /// Limits the client to what the ACLs allow it.
+    ///
+    /// @param decisions those of this event loop
+    public void limitAccess(AccessDecisions decisions) {
+        access = connectionState()
+                .access(() -> decisions.of(new Client(principal().toString(), hostAddress())));
+    }
+
+    private String hostAddress() {
+        var address = connection.remoteAddress().getAddress();
+        return address == null ? "" : address.getHostAddress();
+    }
+
+    /// The response that refuses the whole request with this error, as Kafka builds it. Only before the handler
+    /// has returned.
+    public ApiMessage errorResponse(Errors code) {
+        // the same bytes have been parsed within the limit of time before
+        return request.errorResponse(countError(code), memory.maxParsedBytes(), () -> 0);
+    }
+
+    /// The same with a message of its own, if the response has one.
+    public ApiMessage errorResponse(Errors code, String message) {
+        return request.errorResponse(countError(code).exception(message), memory.maxParsedBytes(), () -> 0);
+    }
+
+    /// The right to do something with a resource, which the client lacks.
+    public MissingRight missingRight(Operation operation, ResourceType type, String name) {
+        return new MissingRight(principal().toString(), operation, type, name);
+    }
+
+    /// The shard of the connection's loop, where the handler runs.
+    public Shard shard() {
+        return shard;
+    }
+
+    /// The cluster image of this iteration of the event loop.
+    public ClusterImage image() {
+        return shard.image();
+    }
+
+    /// Counts an error that the response will contain, and returns it; NONE is not counted. Thread-safe.
+    public Errors countError(Errors code) {
+        if (code == Errors.NONE) return code;
+        metrics.countError(code);
+        synchronized (this) {
+            if (errors == null) errors = EnumSet.noneOf(Errors.class);
+            errors.add(code);
+        }
+        return code;
+    }
+
+    /// The errors that the response contains, for the audit log.
+    public synchronized Set<Errors> errors() {
+        return errors == null ? Set.of() : EnumSet.copyOf(errors);
+    }
+
+    /// Transfers ownership of the request's bytes to the caller, who must run the returned action exactly once, on
+    /// any thread, to release them.
+    public Runnable takeFrame() {
+        isFrameTaken = true;
+        return frame::release;
+    }
+
+    public boolean isFrameTaken() {
+        return isFrameTaken;
+    }
+
+    /// Reserves additional memory until the response. False if that would exceed the limit for all requests: then
+    /// nothing is reserved.
+    public boolean reserveMemory(long bytes) {
+        if (!memory.tryReserve(bytes)) return false;
+        onReserved(bytes);
+        return true;
+    }
+
+    /// The request takes more memory than it could know before. That may exceed the limit for all requests: then others
+    /// are refused until the response is sent.
+    public void addMemory(long bytes) {
+        memory.reserve(bytes);
+        onReserved(bytes);
+    }
+
+    private void onReserved(long bytes) {
+        reservedBytes += bytes;
+        if (reservedBytes > MIN_CLEANUP_BYTES && cleanup == null) {
+            cleanup = this::releaseMemory;
+            connectionState().addCleanup(cleanup);
+        }
+    }
+
+    /// Releases the reserved memory. Idempotent.
+    public void releaseMemory() {
+        memory.release(reservedBytes);
+        reservedBytes = 0;
+        if (cleanup != null) connectionState().removeCleanup(cleanup);
+    }
+
+    /// Releases a part of the reserved memory that is not needed any more.
+    public void releaseMemory(long bytes) {
+        long released = Math.min(bytes, reservedBytes); // the client may have disconnected, which releases everything
+        memory.release(released);
+        reservedBytes -= released;
+    }
+
+    /// The request failed with an exception and gets no response.
+    public void onFailed(RuntimeException cause) {
+        releaseMemory();
+        if (cause instanceof RequestTooLargeException) metrics.countTooLarge();
+    }
+
+    /// The client expects no response (acks=0).
+    public void suppressResponse() {
+        expectsNoResponse = true;
+    }
+
+    public boolean expectsNoResponse() {
+        return expectsNoResponse;
+    }
+}

@@ -1,0 +1,121 @@
+package io.millrace.request.login;
+
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.security.scram.ScramCredential;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.jspecify.annotations.Nullable;
+
+/// The secrets with which programs log in with delegation tokens. They are derived from the ids of the tokens, with
+/// a key that all nodes have, so they are stored nowhere.
+///
+/// Kafka calls such a secret the HMAC of the token. Here it is the id, followed by an HMAC of the id: so a token is
+/// found by its secret without a search. Any thread may use this class.
+public final class DelegationTokenSecrets {
+
+    /// There are no delegation tokens.
+    public static final DelegationTokenSecrets NONE = new DelegationTokenSecrets(null);
+
+    private static final String ALGORITHM = "HmacSHA384";
+    private static final int ID_BYTES = 2 * Long.BYTES;
+
+    /// As many bytes as in Kafka, together with the id.
+    private static final int HMAC_BYTES = 48;
+
+    /// Above this, the oldest credential is forgotten.
+    private static final int MAX_CREDENTIALS = 10_000;
+
+    /// @param mechanism SCRAM-SHA-256 or SCRAM-SHA-512
+    private record CredentialKey(Uuid token, String mechanism) {}
+
+    private final @Nullable SecretKeySpec key;
+
+    /// What logins are checked with. Guarded by itself: the event loops and the threads for passwords share it.
+    private final Map<CredentialKey, ScramCredential> credentials = new LinkedHashMap<>();
+
+    private DelegationTokenSecrets(@Nullable SecretKeySpec key) {
+        this.key = key;
+    }
+
+    /// @param key a secret of all nodes, not empty
+    public static DelegationTokenSecrets of(byte[] key) {
+        return new DelegationTokenSecrets(new SecretKeySpec(key, ALGORITHM));
+    }
+
+    /// Whether there are delegation tokens.
+    public boolean isEnabled() {
+        return key != null;
+    }
+
+    /// The secret of the token with this id.
+    public byte[] secretOf(Uuid token) {
+        if (key == null) throw new IllegalStateException("there are no delegation tokens");
+        var id = ByteBuffer.allocate(ID_BYTES)
+                .putLong(token.getMostSignificantBits())
+                .putLong(token.getLeastSignificantBits())
+                .array();
+        try {
+            var mac = Mac.getInstance(ALGORITHM);
+            mac.init(key);
+            return ByteBuffer.allocate(ID_BYTES + HMAC_BYTES)
+                    .put(id)
+                    .put(mac.doFinal(id))
+                    .array();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK does not support " + ALGORITHM, e);
+        }
+    }
+
+    /// The token that has this secret. It may be deleted by now.
+    public Optional<Uuid> find(byte[] secret) {
+        if (secret.length != ID_BYTES + HMAC_BYTES) return Optional.empty();
+        var bytes = ByteBuffer.wrap(secret);
+        var id = new Uuid(bytes.getLong(), bytes.getLong());
+        return MessageDigest.isEqual(secretOf(id), secret) ? Optional.of(id) : Optional.empty();
+    }
+
+    /// Whether [#credential] takes microseconds.
+    boolean hasCredential(Uuid token, String mechanism) {
+        synchronized (credentials) {
+            return credentials.containsKey(new CredentialKey(token, mechanism));
+        }
+    }
+
+    /// What a login with a token is checked with. The first call for a token takes milliseconds, so it must not be
+    /// on an event loop.
+    ///
+    /// @param mechanism SCRAM-SHA-256 or SCRAM-SHA-512
+    ScramCredential credential(Uuid token, String mechanism) {
+        var credentialKey = new CredentialKey(token, mechanism);
+        synchronized (credentials) {
+            var known = credentials.get(credentialKey);
+            if (known != null) return known;
+        }
+        var credential = computeCredential(token, mechanism);
+        synchronized (credentials) {
+            credentials.put(credentialKey, credential);
+            if (credentials.size() > MAX_CREDENTIALS)
+                credentials.remove(credentials.keySet().iterator().next());
+        }
+        return credential;
+    }
+
+    /// The password of a token is its secret in Base64.
+    private ScramCredential computeCredential(Uuid token, String mechanism) {
+        var password = Base64.getEncoder().encodeToString(secretOf(token));
+        try {
+            var scram = SaslMechanisms.scram(mechanism);
+            return new ScramFormatter(scram).generateCredential(password, scram.minIterations());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Java has no algorithm for " + mechanism, e);
+        }
+    }
+}

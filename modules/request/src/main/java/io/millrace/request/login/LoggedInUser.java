@@ -1,0 +1,60 @@
+package io.millrace.request.login;
+
+import io.millrace.metadata.image.AccessControlImage;
+import io.millrace.metadata.image.ScramCredential;
+import io.millrace.metadata.image.ScramUser;
+import java.time.Duration;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// A user that has logged in.
+///
+/// @param name       without a mechanism
+/// @param credential what was checked, if the metadata has it; null for users that are not there
+/// @param lifetime   for how long the proof of the client is valid
+public record LoggedInUser(String name, @Nullable StoredCredential credential, Duration lifetime) {
+
+    private static final Duration UNLIMITED = Duration.ofDays(36_500);
+
+    LoggedInUser(String name, @Nullable StoredCredential credential) {
+        this(name, credential, UNLIMITED);
+    }
+
+    /// With what a user in the metadata has logged in.
+    sealed interface StoredCredential {}
+
+    /// After what time the client must log in again; zero for never.
+    ///
+    /// @param max the limit of the server; zero for none
+    Duration session(Duration max) {
+        var session = max.isZero() || max.compareTo(lifetime) > 0 ? lifetime : max;
+        return session.compareTo(UNLIMITED) < 0 ? session : Duration.ZERO;
+    }
+
+    /// What the metadata has of a password, for one mechanism.
+    record StoredPassword(ScramUser user, ScramCredential credential) implements StoredCredential {}
+
+    /// A delegation token of the user.
+    record StoredToken(Uuid id) implements StoredCredential {}
+
+    boolean hasDelegationToken() {
+        return credential instanceof StoredToken;
+    }
+
+    /// Why the user may not go on; empty if it may. As in Kafka, a new password only matters at the next login, so
+    /// that clients can be restarted with it one by one.
+    ///
+    /// @param nowMs the wall clock
+    String refusal(AccessControlImage accessControl, long nowMs) {
+        return switch (credential) {
+            case null -> "";
+            case StoredPassword(var user, var _) ->
+                accessControl.scramCredentials().containsKey(user) ? "" : "user '%s' was deleted".formatted(name);
+            case StoredToken(var id) -> {
+                var token = accessControl.delegationTokens().get(id);
+                boolean isValid = token != null && !token.isExpired(nowMs);
+                yield isValid ? "" : "delegation token %s of user '%s' has expired".formatted(id, name);
+            }
+        };
+    }
+}

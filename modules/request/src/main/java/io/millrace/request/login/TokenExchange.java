@@ -1,0 +1,51 @@
+package io.millrace.request.login;
+
+import io.millrace.request.login.TokenVerifier.Result;
+import javax.security.sasl.SaslException;
+import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerClientInitialResponse;
+import org.jspecify.annotations.Nullable;
+
+/// OAUTHBEARER (RFC 7628): the client sends a token that an identity provider has issued to it.
+///
+/// A refusal takes two steps. The server answers with an error as JSON, the client confirms that, and then the
+/// login fails.
+final class TokenExchange implements SaslExchange {
+
+    private static final String ERROR = "{\"status\":\"invalid_token\"}";
+
+    private final TokenVerifier verifier;
+
+    /// Why the token was refused; null before that.
+    private @Nullable String refusal;
+
+    TokenExchange(TokenVerifier verifier) {
+        this.verifier = verifier;
+    }
+
+    @Override
+    public LoginStep respond(byte[] message) {
+        if (refusal != null) return new LoginStep.Refuse(refusal, ERROR);
+        try {
+            var request = new OAuthBearerClientInitialResponse(message);
+            return switch (verifier.verify(request.tokenValue())) {
+                case Result.Valid valid -> accept(valid, request.authorizationId());
+                case Result.Invalid(var reason) -> refuse(reason);
+                case Result.Unknown(var reason) -> new LoginStep.Disconnect("a token cannot be checked now: " + reason);
+            };
+        } catch (SaslException e) {
+            return new LoginStep.Refuse("the message with the token is malformed: " + e.getMessage(), ERROR);
+        }
+    }
+
+    /// @param actAs the user that the client wants to be; empty for that of the token
+    private LoginStep accept(Result.Valid token, String actAs) {
+        if (!actAs.isEmpty() && !actAs.equals(token.user()))
+            return refuse("the token of '%s' is used to act as another user".formatted(token.user()));
+        return new LoginStep.Accept(new LoggedInUser(token.user(), null, token.remaining()), "");
+    }
+
+    private LoginStep refuse(String reason) {
+        refusal = "a token was refused: " + reason;
+        return new LoginStep.Continue(ERROR);
+    }
+}

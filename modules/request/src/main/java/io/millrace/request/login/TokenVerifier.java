@@ -1,0 +1,31 @@
+package io.millrace.request.login;
+
+import java.time.Duration;
+
+/// Checks the tokens of clients that log in with OAUTHBEARER.
+@FunctionalInterface
+public interface TokenVerifier {
+
+    /// Refuses all tokens, for listeners without OAUTHBEARER.
+    TokenVerifier NONE = _ -> new Result.Invalid("this listener takes no tokens");
+
+    /// The outcome of a check.
+    sealed interface Result {
+
+        /// The token belongs to `user`.
+        ///
+        /// @param remaining for how long the token is still valid
+        record Valid(String user, Duration remaining) implements Result {}
+
+        /// @param reason for the log; does not contain the token
+        record Invalid(String reason) implements Result {}
+
+        /// The token cannot be checked now, but perhaps later.
+        ///
+        /// @param reason for the log; does not contain the token
+        record Unknown(String reason) implements Result {}
+    }
+
+    /// Checks a token. Does not block.
+    Result verify(String token);
+}

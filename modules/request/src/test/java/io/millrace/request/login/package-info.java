@@ -1,0 +1,5 @@
+/// Tests of `request.login`.
+@NullMarked
+package io.millrace.request.login;
+
+import org.jspecify.annotations.NullMarked;
