@@ -29,6 +29,7 @@
     <module>modules/quorum</module>
     <module>modules/client</module>
     <module>modules/request</module>
+    <module>modules/queue</module>
     <module>modules/broker</module>
     <module>modules/http</module>
     <module>modules/node</module>
@@ -86,6 +87,7 @@
       <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>queue</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>node</artifactId><version>${project.version}</version></dependency>

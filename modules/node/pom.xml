@@ -26,6 +26,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>rpc</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>queue</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>http</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>

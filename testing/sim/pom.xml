@@ -28,6 +28,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>replica</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>queue</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>coordinator</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>node</artifactId></dependency>

@@ -37,6 +37,7 @@ final class ModuleRules {
             Map.entry("quorum", 2),
             Map.entry("client", 2),
             Map.entry("request", 3),
+            Map.entry("queue", 3),
             Map.entry("broker", 3),
             Map.entry("http", 3),
             Map.entry("node", 4),
@@ -52,7 +53,8 @@ final class ModuleRules {
             "log", Set.of("disk", "logdir"),
             "replica", Set.of("rpc"),
             "quorum", Set.of("rpc"),
-            "broker", Set.of("request"),
+            "queue", Set.of("request"),
+            "broker", Set.of("request", "queue"),
             "sim", Set.of("node"));
 
     /// Forbidden although the other module is in a lower layer.
@@ -84,11 +86,8 @@ final class ModuleRules {
                     "io/millrace/broker/KafkaFrameHandler",
                     "io/millrace/broker/SaslFrameHandler",
                     "io/millrace/broker/UserRequestHandler",
-                    "io/millrace/broker/delay/DelayRuntime",
                     "io/millrace/broker/group/GroupCoordinator",
                     "io/millrace/broker/security/ExpiredTokenDeletion",
-                    "io/millrace/broker/share/ShareCoordinator",
-                    "io/millrace/broker/share/ShareStateStore",
                     "io/millrace/broker/txn/TransactionCoordinator"));
 
     /// Modules of state machines and rules, without I/O, clock, threads or randomness; `model` is one, too.
@@ -215,6 +214,7 @@ final class ModuleRules {
             "replica",
             "quorum",
             "request",
+            "queue",
             "broker",
             "node");
 

@@ -1,17 +1,17 @@
 package io.millrace.broker;
 
-import io.millrace.broker.delivery.DeliveryContext;
-import io.millrace.broker.delivery.DeliveryMetrics;
-import io.millrace.broker.delivery.ShareDeliveries;
-import io.millrace.broker.delivery.ShareRequests;
 import io.millrace.broker.fetch.FetchHandler;
 import io.millrace.broker.group.GroupCoordinator;
-import io.millrace.broker.share.DeadLetterTopics;
-import io.millrace.broker.share.DeadLetters;
-import io.millrace.broker.share.ShareCoordinator;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.access.AccessRules;
+import io.millrace.queue.delivery.DeliveryContext;
+import io.millrace.queue.delivery.DeliveryMetrics;
+import io.millrace.queue.delivery.ShareDeliveries;
+import io.millrace.queue.delivery.ShareRequests;
+import io.millrace.queue.sharestate.DeadLetterTopics;
+import io.millrace.queue.sharestate.DeadLetters;
+import io.millrace.queue.sharestate.ShareCoordinator;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;

@@ -13,10 +13,8 @@
 /// - **Thread** a request is handled on its connection's event loop. Work on partitions of another loop takes one
 ///   message there and one back.
 ///
-/// Packages: `request` (context and limits of a request), `produce`, `fetch`, `coordinator` (runs coordinators on
-/// partitions), `group`, `txn`, `admin`, `security`, `login`, `access` (the rights that requests need),
-/// `quota`, `audit`, `retention` (deletes consumed records), `delivery` (records for share groups), `share` (the
-/// stored state of share groups), `delay` (records that are delivered later).
+/// Packages: `produce`, `fetch`, `group`, `txn`, `admin`, `security`, `access` (the rights that requests need),
+/// `audit`. What all handlers share is in the module `request`; share groups and delayed records are in `queue`.
 ///
 /// Read [ApiTable] first, then [KafkaFrameHandler], then any handler;
 /// [io.millrace.request.coordinator.CoordinatorRuntime] for groups and transactions.

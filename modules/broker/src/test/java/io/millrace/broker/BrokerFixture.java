@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.group.GroupCoordinator;
-import io.millrace.broker.share.ShareCoordinator;
-import io.millrace.broker.share.ShareStateStore;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.config.ConfigValues;
 import io.millrace.coordinator.group.GroupCoordinatorConfig;
@@ -30,6 +28,8 @@ import io.millrace.model.access.AccessRules;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.queue.sharestate.ShareCoordinator;
+import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.AppendResult;
 import io.millrace.replica.BatchCodecs;

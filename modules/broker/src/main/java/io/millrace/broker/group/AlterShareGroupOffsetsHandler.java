@@ -1,12 +1,12 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.share.ShareStateStore;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupResponse.Done;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.ShareGroupCommand.AddShareState;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.request.RequestContext;

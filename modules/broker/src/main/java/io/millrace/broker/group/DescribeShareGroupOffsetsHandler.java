@@ -1,7 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.share.ShareStateStore;
-import io.millrace.broker.share.ShareStateStore.SummaryResult;
 import io.millrace.coordinator.group.GroupResponse.Refused;
 import io.millrace.coordinator.group.GroupResponse.ShareStateFound;
 import io.millrace.coordinator.group.ShareGroupCommand.FindShareState;
@@ -10,6 +8,8 @@ import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateStore;
+import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;

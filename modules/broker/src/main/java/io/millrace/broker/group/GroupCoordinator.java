@@ -1,8 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.retention.ConsumerRetention;
-import io.millrace.broker.retention.GroupPositionsHandler;
-import io.millrace.broker.share.ShareStateStore;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupCommand.PositionQuery;
 import io.millrace.coordinator.group.GroupCoordinatorConfig;
@@ -19,6 +16,9 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
+import io.millrace.queue.retention.ConsumerRetention;
+import io.millrace.queue.retention.GroupPositionsHandler;
+import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;

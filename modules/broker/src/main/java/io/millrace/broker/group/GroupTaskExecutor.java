@@ -1,6 +1,5 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.share.ShareStateStore;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.GroupCommand;
 import io.millrace.coordinator.group.GroupTask;
@@ -11,6 +10,7 @@ import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.statemachine.BackgroundTask;
+import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.replica.Shard;
 import io.millrace.replica.host.TaskExecutor;
 import io.millrace.request.ConcurrencyLimiter;

@@ -1,10 +1,10 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.share.ShareStateStore;
-import io.millrace.broker.share.ShareStateStore.SummaryResult;
 import io.millrace.coordinator.group.GroupStateMachine;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.queue.sharestate.ShareStateStore;
+import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.replica.Shard;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -8,7 +8,7 @@
 /// - **Records** [GroupRecordCodec], [ConsumerGroupRecordCodec] and [ShareGroupRecordCodec] write them as Kafka does.
 /// - **Cluster metadata** [ImageClusterView] is the part that groups see.
 /// - **Background** [GroupTaskExecutor] runs long computations; [GroupLagMonitor] and [PartitionLag] export lag.
-/// - **State of share groups** is in `broker.share`; [PartitionEnds] finds the ends of partitions on other nodes.
+/// - **State of share groups** is in `queue.sharestate`; [PartitionEnds] finds the ends of partitions on other nodes.
 ///
 /// Read [GroupCoordinator] first, then any handler.
 @NullMarked

@@ -1,8 +1,8 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.share.ShareStateStore;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.replica.Shard;
 import java.util.Collection;
 import java.util.HashMap;

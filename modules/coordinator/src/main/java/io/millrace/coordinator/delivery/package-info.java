@@ -5,7 +5,7 @@
 ///
 /// - **Responsible for** one group in one partition, as plain deterministic code with the time as an argument.
 /// - **Not responsible for** reading the log, storing the state, sessions and requests.
-/// - **Used by** `broker.delivery`, on the event loop of the partition's leader.
+/// - **Used by** `queue.delivery`, on the event loop of the partition's leader.
 ///
 /// Read [InFlightRecords] first, then [Acquisition].
 @NullMarked

@@ -2,7 +2,7 @@
 ///
 /// - **Responsible for** how far a group has consumed a partition, and which records it keeps by that, for
 ///   topics with `retention.consumers`.
-/// - **Not responsible for** finding and deleting anything: that is `broker.retention`.
+/// - **Not responsible for** finding and deleting anything: that is `queue.retention`.
 /// - **Used by** `coordinator`, `replica`, `wire`, `broker`, `http` and `cli`.
 /// - **Thread** everything is immutable.
 @NullMarked

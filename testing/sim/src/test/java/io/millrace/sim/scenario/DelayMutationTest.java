@@ -30,14 +30,14 @@ class DelayMutationTest {
                 new Mutation(
                         "deliver records in another batch when the outcome of the first is unknown",
                         "D1",
-                        "broker.delay.DueBatchWriter",
+                        "queue.delay.DueBatchWriter",
                         "outcome",
                         new ReturnConstant("UNKNOWN_PRODUCER"),
                         1),
                 new Mutation(
                         "do not repeat batches that could not be written",
                         "L4",
-                        "broker.delay.DueBatchWriter",
+                        "queue.delay.DueBatchWriter",
                         "outcome",
                         new ReturnConstant("DONE"),
                         3));

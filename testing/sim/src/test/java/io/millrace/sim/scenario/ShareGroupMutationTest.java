@@ -61,7 +61,7 @@ class ShareGroupMutationTest {
                 new Mutation(
                         "begin with the first record after every reset",
                         "S2",
-                        "broker.share.RemoteShareStateStore",
+                        "queue.sharestate.RemoteShareStateStore",
                         "reset",
                         new SetParameter(2, 0),
                         6),

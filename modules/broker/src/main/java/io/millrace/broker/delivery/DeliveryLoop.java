@@ -1,8 +1,0 @@
-package io.millrace.broker.delivery;
-
-import io.millrace.replica.Shard;
-
-/// What all deliveries of one event loop need.
-///
-/// @param settings of the groups and topics
-record DeliveryLoop(Shard shard, DeliveryContext context, DeliverySettingsCache settings, DeliveryMetrics metrics) {}

@@ -1,0 +1,581 @@
+package io.millrace.queue.delay;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.broker.BrokerFixture;
+import io.millrace.broker.TestRequests;
+import io.millrace.broker.produce.ProduceHandler;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataRecord.ConfigSet;
+import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
+import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.Promise;
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.LogRecord.Header;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.replica.AppendOptions;
+import io.millrace.replica.AppendResult;
+import io.millrace.replica.AppendResult.Appended;
+import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.ReadContext;
+import io.millrace.replica.ReadResult;
+import io.millrace.replica.TransactionEnd;
+import io.millrace.replica.TransactionVerifier;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ColdReads;
+import io.millrace.request.ConnectionState;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.RecordRangeReader;
+import io.millrace.request.RecordRangeReader.Chunk;
+import io.millrace.request.coordinator.TxnCoordinatorClient;
+import io.millrace.rpc.BrokerClient;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Delayed records on the partitions of one node, with two event loops that the test runs.
+class DelayRuntimeTest {
+
+    private static final Uuid DELAYED = new Uuid(8, 8);
+    private static final long PRODUCER = 5;
+
+    @TempDir
+    Path dir;
+
+    @SuppressWarnings("NullAway.Init")
+    private BrokerFixture fixture;
+
+    @SuppressWarnings("NullAway.Init")
+    private DelayRuntime delivery;
+
+    /// The next requests between partitions get no response, although the batch is written.
+    private int lostResponses;
+
+    private @Nullable LossyNetwork network;
+
+    /// Requests between partitions are not sent.
+    private boolean isStalled;
+
+    /// Runs when a partition has a request from another one.
+    private Runnable whenReceived = () -> {};
+
+    @BeforeEach
+    void begin() throws IOException {
+        fixture = new BrokerFixture(dir, 2);
+        setLevel(ClusterLevel.NEWEST);
+        fixture.createOrders(1, "delivery.delay", "on");
+        fixture.create("__delayed_records", DELAYED, 2);
+        start();
+    }
+
+    private void setLevel(ClusterLevel level) {
+        fixture.applyRecords(new FeatureLevelSet(ClusterLevel.FEATURE, level.number()));
+    }
+
+    @AfterEach
+    void end() {
+        fixture.close();
+    }
+
+    private void start() {
+        delivery = new DelayRuntime(
+                fixture.shardContext, fixture.shards, fixture.quorum, TestRequests.configs(Map.of()), Uuid::randomUuid);
+        fixture.shards.setLocalClient(_ -> new LocalClient());
+        fixture.shards.all().forEach(delivery::onMetadataUpdate);
+        fixture.runAll();
+    }
+
+    /// The node fails; the next one has only what is in the logs.
+    private void restart() {
+        fixture.shards.all().forEach(delivery::close);
+        start();
+    }
+
+    /// Loses some requests and some responses, and delays the others.
+    private static final class LossyNetwork {
+
+        private final Random random;
+        private final List<Runnable> responses = new ArrayList<>();
+
+        private LossyNetwork(Random random) {
+            this.random = random;
+        }
+
+        private Promise<BrokerClient.Outcome> send(Supplier<Promise<BrokerClient.Outcome>> request) {
+            Promise<BrokerClient.Outcome> lost = Promise.completed(new BrokerClient.Outcome.NoResponse("lost"));
+            var response = random.nextInt(8) == 0 ? lost : request.get();
+            var received = random.nextInt(8) == 0 ? lost : response;
+            var result = new Promise<BrokerClient.Outcome>();
+            responses.add(() -> received.thenAccept(result::complete));
+            return result;
+        }
+
+        private void deliverSomeResponses() {
+            var some = responses.stream().filter(_ -> random.nextInt(4) == 0).toList();
+            responses.removeAll(some);
+            some.forEach(Runnable::run);
+        }
+    }
+
+    private final class LocalClient implements BrokerClient {
+
+        @Override
+        public Promise<Outcome> send(ApiKeys api, short version, ApiMessage request, Duration timeout) {
+            var lossy = network;
+            return lossy == null ? send(version, request) : lossy.send(() -> send(version, request));
+        }
+
+        private Promise<Outcome> send(short version, ApiMessage request) {
+            if (isStalled) return new Promise<>();
+            whenReceived.run();
+            var context = TestRequests.of(version, fixture.shard(0));
+            ConnectionState.of(context.connection()).setNode();
+            var response = new ProduceHandler(fixture.shards, TxnCoordinatorClient.NONE)
+                    .handle(context, (ProduceRequestData) request);
+            if (lostResponses == 0) return response.map(Outcome.Response::new);
+            lostResponses--;
+            return response.map(_ -> new Outcome.NoResponse("lost"));
+        }
+
+        @Override
+        public void close() {}
+    }
+
+    private static ByteBuffer bytes(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// A record `key=value` with a header.
+    private LogRecord record(String text, String header, String value) {
+        var parts = text.split("=", -1);
+        return new LogRecord(
+                -1,
+                fixture.clock.wallMs(),
+                bytes(parts[0]),
+                bytes(parts[1]),
+                List.of(new Header(header, bytes(value))));
+    }
+
+    private LogRecord record(String text) {
+        return record(text, "other", "x");
+    }
+
+    private AppendResult append(ByteBuffer batch, AppendOptions options) {
+        var result = fixture.orders(0).append(batch, options, () -> {});
+        fixture.runAll();
+        return result.value();
+    }
+
+    private AppendResult append(int sequence, LogRecord... records) {
+        var batch = new BatchBuilder().producer(PRODUCER, (short) 0, sequence);
+        for (var record : records) batch.add(record);
+        return append(batch.build(), new AppendOptions((short) -1, 10_000));
+    }
+
+    private List<LogRecord> visibleRecords() {
+        var partition = fixture.orders(0);
+        if (partition.highWatermark() == 0) return List.of();
+        var reader = new RecordRangeReader(
+                fixture.shardContext.codecs().reader(), new ColdReads(FileTaskRunner.of(fixture.shardContext)));
+        var records = new ArrayList<LogRecord>();
+        for (long offset = 0; offset < partition.highWatermark(); ) {
+            var chunk = reader.read(
+                    fixture.shard(0),
+                    partition,
+                    new OffsetRange(offset, partition.highWatermark()),
+                    _ -> true,
+                    1 << 20);
+            fixture.runAll();
+            var read = assertInstanceOf(Chunk.Records.class, chunk.value());
+            records.addAll(read.records());
+            offset = read.nextOffset();
+        }
+        return records;
+    }
+
+    private List<String> visible() {
+        return visibleRecords().stream()
+                .map(record -> text(record.key()) + "=" + text(record.value()))
+                .toList();
+    }
+
+    private static String text(@Nullable ByteBuffer bytes) {
+        return StandardCharsets.UTF_8
+                .decode(Objects.requireNonNull(bytes).duplicate())
+                .toString();
+    }
+
+    private static String text(LogRecord record, int header) {
+        var found = record.headers().get(header);
+        return found.key() + "=" + text(found.value());
+    }
+
+    @Test
+    void aRecordIsDeliveredWhenItIsDueAndNotBefore() {
+        long dueMs = fixture.clock.wallMs() + 60_000;
+        var result = assertInstanceOf(Appended.class, append(0, record("a=1", "deliver-after", "1m")));
+        assertEquals(new OffsetRange(0, 1), result.offsets());
+        fixture.advanceTime(59_999);
+        assertEquals(List.of(), visible());
+        fixture.advanceTime(1);
+        assertEquals(List.of("a=1"), visible());
+        var delivered = visibleRecords().getFirst();
+        assertEquals(dueMs, delivered.timestampMs());
+        assertEquals("deliver-at=" + Instant.ofEpochMilli(dueMs), text(delivered, 0));
+    }
+
+    @Test
+    void theRestOfTheBatchIsDeliveredAtOnce() {
+        append(
+                0,
+                record("a=1"),
+                record("b=2", "deliver-at", Long.toString(fixture.clock.wallMs() + 5_000)),
+                record("c=3"));
+        append(3, record("d=4"));
+        assertEquals(List.of("a=1", "c=3", "d=4"), visible());
+        assertEquals(
+                List.of(0L, 2L, 3L),
+                visibleRecords().stream().map(LogRecord::offset).toList());
+        fixture.advanceTime(5_000);
+        assertEquals(List.of("a=1", "c=3", "d=4", "b=2"), visible());
+    }
+
+    @Test
+    void recordsThatAreDueAtTheSameTimeKeepTheirOrder() {
+        var at = Long.toString(fixture.clock.wallMs() + 10_000);
+        for (int i = 0; i < 30; i++) append(i, record("k=" + i, "deliver-at", at));
+        append(30, record("k=first", "deliver-after", "9s"));
+        fixture.advanceTime(10_000);
+        var expected = new ArrayList<>(List.of("k=first"));
+        for (int i = 0; i < 30; i++) expected.add("k=" + i);
+        assertEquals(expected, visible());
+    }
+
+    /// The topic has the batch, but the node that sent it fails before it knows.
+    @Test
+    void theNextLeaderDoesNotDeliverTwice() {
+        append(0, record("a=1", "deliver-after", "1m"), record("b=2", "deliver-after", "2m"));
+        restart();
+        lostResponses = 1;
+        fixture.advanceTime(60_000);
+        assertEquals(List.of("a=1"), visible());
+        restart();
+        fixture.advanceTime(100);
+        assertEquals(List.of("a=1"), visible());
+        fixture.advanceTime(60_000);
+        assertEquals(List.of("a=1", "b=2"), visible());
+        restart();
+        fixture.advanceTime(10_000);
+        assertEquals(List.of("a=1", "b=2"), visible());
+    }
+
+    /// The records were stored, but the producer got an error, and sends the batch again.
+    @Test
+    void aBatchThatIsSentAgainIsDeliveredOnce() {
+        lostResponses = 1;
+        var record = record("a=1", "deliver-at", Long.toString(fixture.clock.wallMs() + 1_000));
+        var refused = assertInstanceOf(Refused.class, append(0, record));
+        assertEquals(Errors.NOT_ENOUGH_REPLICAS, refused.code());
+        fixture.advanceTime(2_000);
+        assertEquals(List.of("a=1"), visible());
+        assertInstanceOf(Appended.class, append(0, record));
+        fixture.advanceTime(2_000);
+        assertEquals(List.of("a=1"), visible());
+    }
+
+    /// Several batches are in flight, and leaders change.
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void recordsAreDeliveredOnceThoughRequestsAndResponsesAreLost(long seed) {
+        int records = 200;
+        long firstDueMs = fixture.clock.wallMs() + 1_000;
+        for (int i = 0; i < records; i++) append(i, record("k=" + i, "deliver-at", Long.toString(firstDueMs + i)));
+        fixture.advanceTime(999);
+        var random = new Random(seed);
+        network = new LossyNetwork(random);
+        for (int i = 0; i < 2 * records; i++) {
+            fixture.advanceTime(1);
+            network.deliverSomeResponses();
+            if (random.nextInt(100) == 0) restart();
+        }
+        network = null;
+        restart();
+        for (int i = 0; i < 10; i++) fixture.advanceTime(1_000);
+        assertEquals(IntStream.range(0, records).mapToObj(i -> "k=" + i).toList(), visible());
+    }
+
+    @Test
+    void aCancelledRecordIsNotDelivered() {
+        append(0, record("a=1", "deliver-after", "1m"), record("b=2", "deliver-after", "1m"));
+        append(2, record("c=3", "deliver-after", "1s"), record("b=4", "deliver-after", "1s"));
+        assertInstanceOf(Appended.class, append(4, record("b=", "deliver-cancel", "")));
+        append(5, record("b=5", "deliver-after", "2m"));
+        restart();
+        fixture.advanceTime(120_000);
+        assertEquals(List.of("c=3", "a=1", "b=5"), visible());
+    }
+
+    @Test
+    void invalidHeadersAreRefused() {
+        var refused = assertInstanceOf(
+                Refused.class, append(0, record("a=1"), record("b=2", "deliver-after", "half an hour")));
+        assertEquals(Errors.INVALID_RECORD, refused.code());
+        assertEquals(
+                "record 1 cannot be delayed: the header deliver-after is 'half an hour', not a duration such as 30m",
+                refused.reason());
+        assertEquals(List.of(), visible());
+    }
+
+    @Test
+    void manyRecordsAreDeliveredThoughFewAreInMemory() {
+        var value = "x".repeat(1_000);
+        for (int i = 0; i < 400; i++) {
+            var records = new LogRecord[20];
+            for (int j = 0; j < records.length; j++)
+                records[j] = record("k=" + value, "deliver-after", 10 + (i * 7 + j) % 50 + "s");
+            append(i * records.length, records);
+        }
+        fixture.advanceTime(9_000);
+        assertEquals(List.of(), visible());
+        for (int i = 0; i < 60; i++) fixture.advanceTime(1_000);
+        assertEquals(8_000, visible().size());
+    }
+
+    private final TransactionVerifier verifier = new TransactionVerifier() {
+
+        @Override
+        public Promise<Errors> verify(long producerId, short producerEpoch) {
+            return Promise.completed(Errors.NONE);
+        }
+
+        @Override
+        public boolean hasEpochPerTransaction() {
+            return true;
+        }
+    };
+
+    private void writeInTransaction(int epoch, String text) {
+        var batch = new BatchBuilder()
+                .producer(PRODUCER, (short) epoch, 0)
+                .transactional()
+                .add(record(text, "deliver-after", "5s"))
+                .build();
+        assertInstanceOf(Appended.class, append(batch, new AppendOptions((short) -1, 10_000, verifier)));
+    }
+
+    private void endTransaction(int nextEpoch, boolean isCommit) {
+        endTransaction(new TransactionEnd(PRODUCER, (short) nextEpoch, 1, isCommit, 2));
+    }
+
+    private void endTransaction(TransactionEnd end) {
+        var ended = fixture.orders(0).endTransaction(end, 10_000);
+        fixture.runAll();
+        assertEquals(Errors.NONE, ended.value());
+    }
+
+    @Test
+    void onlyCommittedTransactionsAreDelivered() {
+        writeInTransaction(0, "a=1");
+        endTransaction(1, false);
+        writeInTransaction(1, "b=2");
+        fixture.advanceTime(10_000);
+        assertEquals(List.of(), visible());
+        restart();
+        endTransaction(2, true);
+        fixture.advanceTime(100);
+        assertEquals(List.of("b=2"), visible());
+    }
+
+    /// The marker has the epoch of the transaction, and the version 0.
+    @Test
+    void recordsOfATransactionThatAnAdministratorAbortedAreNotDelivered() {
+        writeInTransaction(0, "a=1");
+        endTransaction(new TransactionEnd(PRODUCER, (short) 0, 1, false, 0));
+        assertEquals(0, fixture.metrics.value("millrace_delayed_records"));
+        endTransaction(1, true);
+        fixture.advanceTime(10_000);
+        assertEquals(List.of(), visible());
+    }
+
+    /// Their leaders would drop what the producer delays later in the same epoch.
+    @Test
+    void olderReleasesDoNotGetTheMarkerOfAnAdministrator() {
+        setLevel(ClusterLevel.DELAYED_RECORDS);
+        writeInTransaction(0, "a=1");
+        endTransaction(new TransactionEnd(PRODUCER, (short) 0, 1, false, 0));
+        assertEquals(1, fixture.metrics.value("millrace_delayed_records"));
+        endTransaction(1, false);
+        assertEquals(0, fixture.metrics.value("millrace_delayed_records"));
+    }
+
+    /// If it was read again, the time would begin anew.
+    @Test
+    void anInvalidLogIsReadOnce() {
+        for (int index = 0; index < 2; index++) {
+            var log =
+                    Objects.requireNonNull(fixture.shards.owner(DELAYED, index).partitionIfOpen(DELAYED, index));
+            var invalid = new BatchBuilder()
+                    .add(LogRecord.of(0, bytes("?"), bytes("?")))
+                    .build();
+            assertTrue(log.append(new RecordBatch(invalid, 0)).isPresent());
+        }
+        fixture.runAll();
+        for (int i = 0; i < 60; i++) fixture.advanceTime(1_000);
+        assertEquals(60, fixture.metrics.value("millrace_delayed_records_overdue_seconds"));
+        assertInstanceOf(Appended.class, append(0, record("a=1", "deliver-after", "1s")));
+    }
+
+    @Test
+    void aTransactionThatEndsAfterDelaysWereTurnedOffIsDelivered() {
+        writeInTransaction(0, "a=1");
+        set("orders", "delivery.delay", "off");
+        endTransaction(1, true);
+        fixture.advanceTime(10_000);
+        assertEquals(List.of("a=1"), visible());
+    }
+
+    private void set(String topic, String name, String value) {
+        fixture.applyRecords(new ConfigSet(ConfigResource.topic(topic), name, value));
+        fixture.runAll();
+    }
+
+    @Test
+    void recordsWaitAlsoIfTheServerSetsTimestamps() {
+        set("__delayed_records", "message.timestamp.type", "LogAppendTime");
+        append(0, record("a=1", "deliver-after", "1m"));
+        fixture.advanceTime(59_999);
+        assertEquals(List.of(), visible());
+        fixture.advanceTime(1);
+        assertEquals(List.of("a=1"), visible());
+    }
+
+    @Test
+    void theInternalTopicDoesNotInheritWhatWouldLoseRecords() {
+        var configs = TestRequests.configs(
+                Map.of("log.message.timestamp.type", "LogAppendTime", "log.durability", "page-cache"));
+        var creator = new AutoTopicCreator(fixture.quorum, fixture.shards, configs, Uuid::randomUuid);
+        // the shards do not know it yet
+        fixture.applyRecords(new TopicDeleted(DELAYED));
+        var _ = creator.createInternal(fixture.shard(0), "__delayed_records");
+        var settings = fixture.quorum.image().config(ConfigResource.topic("__delayed_records"));
+        assertEquals("CreateTime", settings.get("message.timestamp.type"));
+        assertEquals("fsync", settings.get("durability"));
+        assertEquals("false", settings.get("unclean.leader.election.enable"));
+    }
+
+    /// Some consumers do not get past offsets without a record, unless a control record follows.
+    @Test
+    void aControlRecordFollowsDelayedRecordsAtTheEndOfABatch() throws IOException {
+        append(0, record("a=1", "deliver-after", "1m"), record("b=2", "deliver-after", "1m"));
+        append(2, record("c=3"), record("d=4", "deliver-after", "1m"));
+        append(4, record("e=5", "deliver-after", "1m"), record("f=6"));
+        var read = fixture.orders(0).read(new ReadContext.Local(), 0, 1 << 20, true);
+        var slice = Objects.requireNonNull(
+                assertInstanceOf(ReadResult.Records.class, read).slice());
+        var bytes = slice.fileSlice().readFully();
+        slice.fileSlice().release();
+        var batches = new ArrayList<String>();
+        for (int position = 0; position < bytes.limit(); ) {
+            var batch = new RecordBatch(bytes, position);
+            if (batch.isControl()) assertEquals(fixture.clock.wallMs(), batch.maxTimestampMs());
+            batches.add(
+                    batch.isControl()
+                            ? "control " + batch.baseOffset() + " of " + batch.producerId()
+                            : batch.recordCount() + " from " + batch.baseOffset());
+            position += batch.sizeBytes();
+        }
+        assertEquals(List.of("0 from 0", "control 2 of -1", "1 from 3", "control 5 of -1", "1 from 6"), batches);
+    }
+
+    @Test
+    void onlyTheProducerOfDelayedRecordsWaitsUntilTheyAreStored() {
+        isStalled = true;
+        var results = new ArrayList<Promise<AppendResult>>();
+        for (var batch : List.of(
+                new BatchBuilder().producer(PRODUCER, (short) 0, 0).add(record("a=1", "deliver-after", "1m")),
+                new BatchBuilder().producer(PRODUCER, (short) 0, 1).add(record("b=2")),
+                new BatchBuilder().producer(PRODUCER + 1, (short) 0, 0).add(record("c=3")),
+                new BatchBuilder().add(record("d=4"))))
+            results.add(fixture.orders(0).append(batch.build(), new AppendOptions((short) -1, 10_000), () -> {}));
+        fixture.runAll();
+        assertEquals(
+                List.of(false, false, true, true),
+                results.stream().map(Promise::isDone).toList());
+        assertEquals(List.of("c=3", "d=4"), visible());
+    }
+
+    /// With a final error, the producer would use the sequence number for another record.
+    @Test
+    void aQuotaThatIsExceededWhileRecordsAreStoredDoesNotRefuseThem() {
+        whenReceived = () -> fixture.applyRecords(new DiskQuotaExceeded("orders", true));
+        assertInstanceOf(Appended.class, append(0, record("a=1", "deliver-after", "1s")));
+        whenReceived = () -> {};
+        var refused = assertInstanceOf(Refused.class, append(1, record("b=2", "deliver-after", "1s")));
+        assertEquals(Errors.POLICY_VIOLATION, refused.code());
+    }
+
+    @Test
+    void theMemoryForRecordsThatAreNotStoredYetIsLimited() {
+        isStalled = true;
+        var value = "x".repeat(512_000);
+        var results = new ArrayList<Promise<AppendResult>>();
+        for (int i = 0; i < 40; i++) {
+            var batch = new BatchBuilder()
+                    .producer(PRODUCER + i, (short) 0, 0)
+                    .add(record("k=" + value, "deliver-after", "1m"))
+                    .build();
+            results.add(fixture.orders(0).append(batch, new AppendOptions((short) -1, 10_000), () -> {}));
+            fixture.runAll();
+        }
+        assertEquals(32, results.stream().filter(result -> !result.isDone()).count());
+        var refused = assertInstanceOf(Refused.class, results.getLast().value());
+        assertEquals(Errors.NOT_ENOUGH_REPLICAS, refused.code());
+    }
+
+    @Test
+    void theDefaultDelayIsThatOfTheTopic() {
+        fixture.create("reminders", new Uuid(9, 9), 1, "delivery.delay", "on", "delivery.delay.ms", "3000");
+        fixture.runAll();
+        var partition =
+                Objects.requireNonNull(fixture.shards.owner(new Uuid(9, 9), 0).partitionIfOpen(new Uuid(9, 9), 0));
+        var batch = new BatchBuilder().add(record("a=1")).build();
+        var result = partition.append(batch, (short) 1, () -> {});
+        fixture.runAll();
+        assertTrue(result.isDone());
+        assertEquals(2, partition.highWatermark());
+        fixture.advanceTime(2_999);
+        assertEquals(2, partition.highWatermark());
+        fixture.advanceTime(1);
+        assertEquals(3, partition.highWatermark());
+        assertFalse(partition.isOffline());
+    }
+}

@@ -1,0 +1,76 @@
+package io.millrace.queue.delay;
+
+import io.millrace.config.TopicSettings;
+import io.millrace.coordinator.delay.DelayLogCodec;
+import io.millrace.coordinator.delay.DelayLogEntry;
+import io.millrace.model.Promise;
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.replica.BatchCodecs;
+import io.millrace.replica.Shard;
+import io.millrace.replica.ShardContext;
+import io.millrace.request.FileTaskRunner;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Builds batches of delayed records, with the compression that their producer has chosen. What takes long is done
+/// on a file thread.
+final class DelayBatches {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DelayBatches.class);
+
+    /// An event loop compresses batches up to this size.
+    private static final int MAX_BYTES_ON_LOOP = 16 << 10;
+
+    private static final int NOT_COMPRESSED = 0;
+
+    private final BatchCodecs codecs;
+    private final FileTaskRunner fileTasks;
+
+    DelayBatches(ShardContext context) {
+        this.codecs = context.codecs();
+        this.fileTasks = FileTaskRunner.of(context);
+    }
+
+    /// A batch for `__delayed_records`.
+    static BatchBuilder ofEntry(DelayLogEntry entry, List<LogRecord> records, long nowMs) {
+        var builder = new BatchBuilder().add(DelayLogCodec.encode(entry, nowMs));
+        records.forEach(builder::add);
+        return builder;
+    }
+
+    /// @param codec numbered as in [RecordBatch#codec]
+    /// @return completes on the loop of `caller`
+    Promise<ByteBuffer> build(Shard caller, BatchBuilder builder, int codec) {
+        var batch = builder.build();
+        if (codec == NOT_COMPRESSED) return Promise.completed(batch);
+        if (batch.remaining() <= MAX_BYTES_ON_LOOP) return Promise.completed(compress(batch, codec));
+        return fileTasks
+                .submit(caller, () -> compress(batch, codec), () -> batch, _ -> {})
+                .orElseGet(() -> Promise.completed(batch));
+    }
+
+    private ByteBuffer compress(ByteBuffer batch, int codec) {
+        try {
+            return codecs.compressor()
+                    .recompress(new RecordBatch(batch, 0), codec, defaultLevel(codec))
+                    .orElse(batch);
+        } catch (MalformedRecords e) {
+            LOG.error("delayed records cannot be compressed with codec {}", codec, e);
+            return batch;
+        }
+    }
+
+    private static int defaultLevel(int codec) {
+        return switch (codec) {
+            case 1 -> TopicSettings.GZIP_LEVEL.defaultValue();
+            case 3 -> TopicSettings.LZ4_LEVEL.defaultValue();
+            case 4 -> TopicSettings.ZSTD_LEVEL.defaultValue();
+            default -> 0; // has no levels
+        };
+    }
+}

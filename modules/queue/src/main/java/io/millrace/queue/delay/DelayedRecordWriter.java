@@ -1,0 +1,101 @@
+package io.millrace.queue.delay;
+
+import io.millrace.coordinator.delay.DelayLogEntry;
+import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
+import io.millrace.coordinator.delay.DelayLogEntry.Stored;
+import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Clock;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.replica.DelayedRecords;
+import io.millrace.replica.Shard;
+import io.millrace.replica.TransactionEnd;
+import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.LeaderAppends;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Stores delayed records in `__delayed_records`, which it creates when it is needed for the first time. All
+/// records for one partition are stored in the same one.
+final class DelayedRecordWriter implements DelayedRecords {
+
+    private final AutoTopicCreator topicCreator;
+    private final Function<Shard, BrokerClients> clients;
+    private final DelayBatches batches;
+    private final Clock clock;
+    private final Predicate<PartitionId> isFull;
+
+    /// @param clients returns the clients of a shard's event loop
+    /// @param isFull  whether a partition of `__delayed_records` takes no more records
+    DelayedRecordWriter(
+            AutoTopicCreator topicCreator,
+            Function<Shard, BrokerClients> clients,
+            DelayBatches batches,
+            Clock clock,
+            Predicate<PartitionId> isFull) {
+        this.topicCreator = topicCreator;
+        this.clients = clients;
+        this.batches = batches;
+        this.clock = clock;
+        this.isFull = isFull;
+    }
+
+    @Override
+    public boolean isFull(PartitionId log) {
+        return isFull.test(log);
+    }
+
+    @Override
+    public Promise<Errors> store(Shard caller, PartitionId target, RecordBatch batch, List<LogRecord> records) {
+        var source = new SourceBatch(
+                batch.producerId(),
+                batch.producerEpoch(),
+                batch.baseSequence(),
+                batch.isTransactional(),
+                batch.codec());
+        var entry = new Stored(target, caller.image().index(), source, records.size(), List.of());
+        return topicCreator
+                .createInternal(caller, TopicNameRules.DELAYED_RECORDS)
+                .flatMap(code -> code == Errors.NONE
+                        ? write(caller, target, entry, records, batch.codec())
+                        : Promise.completed(code));
+    }
+
+    @Override
+    public Promise<Errors> endTransaction(Shard caller, PartitionId target, TransactionEnd end) {
+        if (caller.image().topic(TopicNameRules.DELAYED_RECORDS).isEmpty()) return Promise.completed(Errors.NONE);
+        boolean keepsEpoch = !end.hasEpochPerTransaction();
+        if (keepsEpoch && !caller.image().level().includes(ClusterLevel.ABORTS_OF_DELAYED_RECORDS))
+            return Promise.completed(Errors.NONE);
+        var entry = new TransactionEnded(target, end.producerId(), end.firstLaterEpoch(), end.isCommit(), keepsEpoch);
+        return write(caller, target, entry, List.of(), 0);
+    }
+
+    private Promise<Errors> write(
+            Shard caller, PartitionId target, DelayLogEntry entry, List<LogRecord> records, int codec) {
+        var topic = caller.image().topic(TopicNameRules.DELAYED_RECORDS);
+        if (topic.isEmpty()) return Promise.completed(Errors.LEADER_NOT_AVAILABLE);
+        int index = indexOf(target, topic.get().partitions().size());
+        return batches.build(caller, DelayBatches.ofEntry(entry, records, clock.wallMs()), codec)
+                .flatMap(batch -> LeaderAppends.append(
+                        clients.apply(caller),
+                        caller,
+                        new PartitionId(topic.get().id(), index),
+                        index,
+                        batch));
+    }
+
+    /// The partitions of a topic are spread over those of `__delayed_records`. The result never changes.
+    private static int indexOf(PartitionId target, int partitions) {
+        long topic =
+                target.topicId().getMostSignificantBits() ^ target.topicId().getLeastSignificantBits();
+        return Math.floorMod((int) (topic ^ (topic >>> 32)) + target.index(), partitions);
+    }
+}

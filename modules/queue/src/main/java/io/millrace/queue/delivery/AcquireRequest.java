@@ -1,0 +1,34 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.coordinator.delivery.AcquireOptions;
+
+/// A member wants records of a partition.
+///
+/// @param session  releases what the member has when it ends
+/// @param maxBytes maximum bytes of records; the first batch may exceed it
+record AcquireRequest(ShareSession session, AcquireOptions options, int maxBytes) {
+
+    String member() {
+        return session.member();
+    }
+
+    /// What the member still wants after it got so many records and bytes.
+    AcquireRequest after(int records, long bytes) {
+        return withRecords(options.maxRecords() - records, (int) (maxBytes - bytes));
+    }
+
+    /// The same, but at most so many records.
+    AcquireRequest limitedTo(int records) {
+        return withRecords(Math.min(options.maxRecords(), records), maxBytes);
+    }
+
+    /// The same, but at most so many bytes.
+    AcquireRequest limitedToBytes(int bytes) {
+        return new AcquireRequest(session, options, Math.min(maxBytes, bytes));
+    }
+
+    private AcquireRequest withRecords(int maxRecords, int newMaxBytes) {
+        var newOptions = new AcquireOptions(maxRecords, options.batchSize(), options.isRecordLimit());
+        return new AcquireRequest(session, newOptions, newMaxBytes);
+    }
+}

@@ -1,0 +1,102 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.coordinator.delivery.InFlightRecords;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.OffsetRange;
+import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
+import io.millrace.replica.Shard;
+import io.millrace.replica.Shards;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes the records that a group could not process to its dead-letter topic, and archives them when they are
+/// there. Errors are retried, so a record is not lost if the topic cannot be written for a while. Belongs to the
+/// loop of the partition.
+final class DeadLetterSender {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterSender.class);
+
+    /// The most ranges of records that are sent at once.
+    private static final int MAX_RANGES = 1_000;
+
+    private static final long FIRST_RETRY_NS = 100_000_000;
+    private static final long MAX_RETRY_NS = 10_000_000_000L;
+
+    private final SharePartition key;
+    private final InFlightRecords records;
+    private final Shard shard;
+    private final DeliveryContext context;
+    private final Runnable onArchived;
+    private long retryNs = FIRST_RETRY_NS;
+    private boolean isSending;
+    private boolean isClosed;
+
+    /// @param onArchived runs when records were archived
+    DeadLetterSender(
+            SharePartition key, InFlightRecords records, Shard shard, DeliveryContext context, Runnable onArchived) {
+        this.key = key;
+        this.records = records;
+        this.shard = shard;
+        this.context = context;
+        this.onArchived = onArchived;
+    }
+
+    /// Sends what has to be sent. What becomes dead meanwhile is sent after that.
+    void send() {
+        if (isSending || isClosed) return;
+        var dead = records.nextDead(MAX_RANGES).stream()
+                .map(range -> new DeadRecords(
+                        range.offsets(), range.deliveryCount(), range.reason().text()))
+                .toList();
+        if (dead.isEmpty()) return;
+        isSending = true;
+        context.deadLetters().write(shard, key, dead, end -> archive(dead, end)).thenAccept(code -> onSent(dead, code));
+    }
+
+    /// The records before `end` are in the dead-letter topic.
+    private void archive(List<DeadRecords> dead, long end) {
+        if (isClosed) return;
+        for (var range : dead) {
+            var offsets = range.offsets();
+            if (offsets.first() >= end) break;
+            records.archiveDead(new OffsetRange(offsets.first(), Math.min(end, offsets.end())));
+        }
+        onArchived.run();
+    }
+
+    private void onSent(List<DeadRecords> dead, Errors code) {
+        isSending = false;
+        if (isClosed) return;
+        if (code != Errors.NONE) {
+            shard.loop().schedule(retryNs, this::send);
+            if (retryNs < MAX_RETRY_NS && 2 * retryNs >= MAX_RETRY_NS) logFailure(code);
+            retryNs = Math.min(2 * retryNs, MAX_RETRY_NS);
+            return;
+        }
+        retryNs = FIRST_RETRY_NS;
+        archive(dead, Long.MAX_VALUE);
+        Shards.execute(shard, this::send);
+    }
+
+    /// Once, when it has failed for some seconds.
+    private void logFailure(Errors code) {
+        if (code == Errors.POLICY_VIOLATION) return; // the writer has logged what is wrong with the topic
+        LOG.warn(
+                "partition {}-{}: records of share group {} cannot be written to its dead-letter topic, and wait: {}",
+                shard.image().readableTopic(key.topicId()).map(Topic::name).orElse("(deleted)"),
+                key.partition(),
+                key.group(),
+                code.message());
+    }
+
+    boolean isIdle() {
+        return !isSending && records.nextDead(1).isEmpty();
+    }
+
+    void close() {
+        isClosed = true;
+    }
+}

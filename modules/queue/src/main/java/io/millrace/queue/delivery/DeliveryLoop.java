@@ -1,0 +1,8 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.replica.Shard;
+
+/// What all deliveries of one event loop need.
+///
+/// @param settings of the groups and topics
+record DeliveryLoop(Shard shard, DeliveryContext context, DeliverySettingsCache settings, DeliveryMetrics metrics) {}

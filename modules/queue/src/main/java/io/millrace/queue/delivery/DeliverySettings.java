@@ -1,0 +1,59 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.GroupSettings;
+import io.millrace.config.ShareGroupSettings;
+import io.millrace.config.TopicSettings;
+import io.millrace.coordinator.delivery.DeliveryLimits;
+import io.millrace.coordinator.delivery.DeliveryOrder;
+import io.millrace.coordinator.delivery.RetryBackoff;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.request.EffectiveConfig;
+
+/// The settings that the deliveries of a topic to a share group depend on.
+///
+/// @param isReadCommitted whether members get only records of committed transactions
+/// @param offsetReset     `share.auto.offset.reset`
+/// @param ttlMs           `delivery.ttl.ms` of the topic
+record DeliverySettings(
+        DeliveryLimits limits, boolean isReadCommitted, String offsetReset, DeliveryOrder order, long ttlMs) {
+
+    static DeliverySettings of(EffectiveConfig configs, ClusterImage image, String group, String topic) {
+        var own = ConfigValues.of(image.config(ConfigResource.group(group)));
+        return new DeliverySettings(
+                limits(own, configs.serverValues(image), group),
+                own.get(GroupSettings.SHARE_ISOLATION).equals("read_committed"),
+                own.get(GroupSettings.SHARE_OFFSET_RESET),
+                new DeliveryOrder(
+                        own.get(GroupSettings.SHARE_ORDER).equals("key"), own.get(GroupSettings.SHARE_PRIORITY)),
+                configs.topicValues(image, topic)
+                        .get(TopicSettings.DELIVERY_TTL)
+                        .toMillis());
+    }
+
+    private static DeliveryLimits limits(ConfigValues own, ConfigValues server, String group) {
+        var deadLetterTopic = DeadLetterSettings.topicOf(group, own.text(DeadLetterSettings.TOPIC.name()), server);
+        return new DeliveryLimits(
+                value(own, GroupSettings.SHARE_MAX_LOCKS, server, ShareGroupSettings.MAX_LOCKS),
+                value(own, GroupSettings.SHARE_DELIVERY_LIMIT, server, ShareGroupSettings.DELIVERY_LIMIT),
+                value(own, GroupSettings.SHARE_LOCK_MS, server, ShareGroupSettings.LOCK_MS),
+                own.get(GroupSettings.SHARE_RENEW),
+                deadLetterTopic.isPresent(),
+                new RetryBackoff(
+                        own.get(GroupSettings.SHARE_BACKOFF).toMillis(),
+                        own.get(GroupSettings.SHARE_MAX_BACKOFF).toMillis()));
+    }
+
+    /// Whether deliveries depend on more than the offsets of the records.
+    boolean isOrdered() {
+        return !order.equals(DeliveryOrder.PLAIN) || ttlMs >= 0;
+    }
+
+    /// The group's value, or else that of the server.
+    private static <T> T value(ConfigValues own, ConfigKey<T> key, ConfigValues server, ConfigKey<T> serverKey) {
+        return own.isSet(key.name()) ? own.get(key) : server.get(serverKey);
+    }
+}

@@ -1,0 +1,178 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.coordinator.delivery.Acknowledgement;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.model.Promise;
+import io.millrace.replica.Partition;
+import io.millrace.replica.Shard;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The deliveries from the partitions of one event loop. Belongs to that loop.
+///
+/// A delivery exists while share sessions use it, so there are at most as many as partitions in all sessions.
+/// When the last session ends, the state is forgotten, and the next one reads it again: meanwhile an
+/// administrator may have reset it.
+final class PartitionDeliveries {
+
+    /// How long a fetch waits for a partition that is being opened.
+    private static final long OPENING_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /// How often it is checked whether this node still leads the partitions.
+    private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /// A member that uses a delivery.
+    private record Use(SharePartition key, String member) {}
+
+    private final Shard shard;
+    private final Map<SharePartition, PartitionDelivery> deliveries = new LinkedHashMap<>();
+
+    /// What each share session uses.
+    private final Map<Long, Set<Use>> bySession = new HashMap<>();
+
+    private final DeliveryLoop loop;
+    private boolean isChecking;
+
+    PartitionDeliveries(Shard shard, DeliveryContext context, DeliveryMetrics metrics) {
+        this.shard = shard;
+        this.loop = new DeliveryLoop(shard, context, new DeliverySettingsCache(shard, context.configs()), metrics);
+    }
+
+    DeliverySettingsCache settings() {
+        return loop.settings();
+    }
+
+    /// Gives available records of a partition to a member.
+    ///
+    /// @param listener runs once, on this loop, when there may be something after the result was `Nothing`;
+    ///                 null if nobody waits for that
+    Promise<AcquireResult> acquire(SharePartition key, AcquireRequest request, @Nullable Runnable listener) {
+        var partition = partitionIfOpen(key);
+        if (partition != null) return acquire(partition, key, request, listener);
+        return shard.find(sourceId(key), key.partition(), OPENING_WAIT_NS).flatMap(found -> switch (found) {
+            case Shard.LookupResult.Local(var opened) -> acquire(opened, key, request, listener);
+            case Shard.LookupResult.Unavailable(var code) -> Promise.completed(new AcquireResult.Refused(code));
+        });
+    }
+
+    /// The topic that has the records: a group may consume a view.
+    private Uuid sourceId(SharePartition key) {
+        return shard.image().sourceId(key.topicId());
+    }
+
+    private @Nullable Partition partitionIfOpen(SharePartition key) {
+        return shard.partitionIfOpen(sourceId(key), key.partition());
+    }
+
+    private Promise<AcquireResult> acquire(
+            Partition partition, SharePartition key, AcquireRequest request, @Nullable Runnable listener) {
+        var session = request.session();
+        // nobody would release what it gets
+        if (session.hasEnded()) return Promise.completed(new AcquireResult.Refused(Errors.SHARE_SESSION_NOT_FOUND));
+        // the view was deleted while the partition was being opened
+        if (!partition.topicId().equals(sourceId(key)))
+            return Promise.completed(new AcquireResult.Refused(Errors.UNKNOWN_TOPIC_ID));
+        if (!partition.isLeader()) {
+            var code = partition.checkLeaderEpoch(-1);
+            return Promise.completed(
+                    new AcquireResult.Refused(code == Errors.NONE ? Errors.NOT_LEADER_OR_FOLLOWER : code));
+        }
+        var existing = deliveries.get(key);
+        if (existing != null && existing.refusal() != Errors.NONE) {
+            deliveries.remove(key);
+            return Promise.completed(new AcquireResult.Refused(existing.refusal()));
+        }
+        var delivery = existing != null && existing.isCurrent() ? existing : create(key, partition);
+        bySession.computeIfAbsent(session.id(), _ -> new LinkedHashSet<>()).add(new Use(key, request.member()));
+        return delivery.acquire(request).map(result -> {
+            if (listener != null && result instanceof AcquireResult.Nothing) delivery.await(listener);
+            return result;
+        });
+    }
+
+    private PartitionDelivery create(SharePartition key, Partition partition) {
+        var delivery = new PartitionDelivery(key, partition, loop, () -> removeIfIdle(key));
+        var former = deliveries.put(key, delivery);
+        if (former != null) former.close(Errors.NOT_LEADER_OR_FOLLOWER);
+        scheduleCheck();
+        return delivery;
+    }
+
+    private void removeIfIdle(SharePartition key) {
+        var delivery = deliveries.get(key);
+        if (delivery == null || !delivery.isIdle()) return;
+        deliveries.remove(key);
+        delivery.close(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    /// A fetch does not wait for a partition any more.
+    void stopWaiting(SharePartition key, Runnable listener) {
+        var delivery = deliveries.get(key);
+        if (delivery != null) delivery.stopWaiting(listener);
+    }
+
+    /// Applies what a member did with records. Completes with NONE when it is stored, or with Kafka's error.
+    Promise<Errors> acknowledge(SharePartition key, String member, List<Acknowledgement> acknowledgements) {
+        var partition = partitionIfOpen(key);
+        if (partition == null || !partition.isLeader()) return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+        var delivery = deliveries.get(key);
+        if (delivery == null) return Promise.completed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        return delivery.isCurrent()
+                ? delivery.acknowledge(member, acknowledgements)
+                : Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    /// A member does not fetch from a partition any more.
+    void leave(SharePartition key, String member) {
+        var delivery = deliveries.get(key);
+        if (delivery == null) return;
+        delivery.leave(member);
+        removeIfIdle(key);
+    }
+
+    /// A share session has ended: releases what its member has.
+    void endSession(long session) {
+        var uses = bySession.remove(session);
+        if (uses == null) return;
+        for (var use : uses) {
+            var delivery = deliveries.get(use.key());
+            if (delivery == null) continue;
+            delivery.endSession(use.member(), session);
+            removeIfIdle(use.key());
+        }
+    }
+
+    private void scheduleCheck() {
+        if (isChecking || deliveries.isEmpty()) return;
+        isChecking = true;
+        shard.loop().schedule(CHECK_INTERVAL_NS, this::check);
+    }
+
+    /// Forgets the state of partitions that this node does not lead any more, or that nobody fetches any more.
+    private void check() {
+        isChecking = false;
+        for (var delivery : List.copyOf(deliveries.values())) {
+            delivery.removeLeaving();
+            if (delivery.isCurrent()) {
+                removeIfIdle(delivery.key());
+            } else {
+                deliveries.remove(delivery.key(), delivery);
+                delivery.close(Errors.NOT_LEADER_OR_FOLLOWER);
+            }
+        }
+        scheduleCheck();
+    }
+
+    /// The number of deliveries.
+    int size() {
+        return deliveries.size();
+    }
+}

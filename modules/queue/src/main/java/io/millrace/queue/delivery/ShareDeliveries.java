@@ -1,0 +1,62 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.replica.Shard;
+import io.millrace.replica.Shards;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+
+/// The deliveries to share groups on this node, by event loop.
+public final class ShareDeliveries {
+
+    /// Metrics that were not used for this long are removed.
+    private static final long UNUSED_METRICS_NS = TimeUnit.HOURS.toNanos(1);
+
+    private final Shards shards;
+    private final DeliveryContext context;
+    private final List<PartitionDeliveries> byLoop;
+
+    public ShareDeliveries(Shards shards, DeliveryContext context, DeliveryMetrics metrics) {
+        this.shards = shards;
+        this.context = context;
+        this.byLoop = shards.all().stream()
+                .map(shard -> new PartitionDeliveries(shard, context, metrics))
+                .toList();
+        shards.all().getFirst().loop().execute(() -> scheduleRemoval(metrics));
+    }
+
+    private void scheduleRemoval(DeliveryMetrics metrics) {
+        shards.all().getFirst().loop().schedule(UNUSED_METRICS_NS, () -> {
+            metrics.removeUnused();
+            scheduleRemoval(metrics);
+        });
+    }
+
+    /// Those of the partitions of `shard`; on its loop only.
+    PartitionDeliveries of(Shard shard) {
+        return byLoop.get(shard.loop().index());
+    }
+
+    Shards shards() {
+        return shards;
+    }
+
+    /// Nanoseconds on a clock that does not go back.
+    long nowNs() {
+        return context.clock().monotonicNs();
+    }
+
+    /// The member of a share session does not fetch from a partition any more. Any thread.
+    void leave(ShareSession session, Uuid topic, int partition) {
+        var key = new SharePartition(session.group(), topic, partition);
+        var member = session.member();
+        // a view may be deleted, and then nothing says which loop had its partitions
+        for (var shard : shards.all()) Shards.execute(shard, () -> of(shard).leave(key, member));
+    }
+
+    /// Releases what the member of a share session has. Any thread.
+    void endSession(long session) {
+        for (var shard : shards.all()) Shards.execute(shard, () -> of(shard).endSession(session));
+    }
+}

@@ -1,0 +1,56 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.request.RequestContext;
+import io.millrace.request.SessionLimits;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// What ShareFetch and ShareAcknowledge have in common: the share sessions of each event loop, and the
+/// deliveries.
+public final class ShareRequests {
+
+    /// The length of a UUID as text, which Kafka's clients use.
+    private static final int MAX_MEMBER_ID_LENGTH = 36;
+
+    private final ShareDeliveries deliveries;
+    private final List<ShareSessions> sessionsByLoop;
+
+    /// @param limits of the share sessions of all loops together
+    public ShareRequests(ShareDeliveries deliveries, SessionLimits limits) {
+        this.deliveries = deliveries;
+        int loops = deliveries.shards().all().size();
+        var ofLoop = new SessionLimits(Math.ceilDiv(limits.sessions(), loops), limits.partitions() / loops);
+        var lastSessionId = new AtomicLong();
+        this.sessionsByLoop = IntStream.range(0, loops)
+                .mapToObj(_ -> new ShareSessions(deliveries, ofLoop, lastSessionId))
+                .toList();
+    }
+
+    /// Why no share group has such a member; empty if it can.
+    static String invalidReason(@Nullable String group, @Nullable String member) {
+        if (group == null) return "Invalid group id in the request.";
+        boolean isValid = member != null && !member.isEmpty() && member.length() <= MAX_MEMBER_ID_LENGTH;
+        return isValid ? "" : "Invalid member id in the request.";
+    }
+
+    ShareDeliveries deliveries() {
+        return deliveries;
+    }
+
+    /// The sessions of the connection's loop.
+    ShareSessions sessions(RequestContext request) {
+        return sessionsByLoop.get(request.shard().loop().index());
+    }
+
+    /// The acknowledgements of a request, none yet.
+    ShareAcknowledgements acknowledgements(RequestContext request, boolean hasRenewals) {
+        return new ShareAcknowledgements(request, deliveries, hasRenewals);
+    }
+
+    /// The duration of a group's record locks.
+    int lockDurationMs(RequestContext request, String group) {
+        return deliveries.of(request.shard()).settings().lockDurationMs(group);
+    }
+}

@@ -1,0 +1,95 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.model.PartitionId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/// The partitions from which a member of a share group fetches, kept between its requests to this node. Belongs
+/// to the loop of the member's connection, and ends with that. The loops of the partitions see who it is, and whether
+/// it has ended.
+final class ShareSession {
+
+    private final long id;
+    private final String group;
+    private final String member;
+    private final Set<PartitionId> partitions = new LinkedHashSet<>();
+    private final ProcessingPace pace = new ProcessingPace();
+    private int nextEpoch = 1;
+
+    /// Written by the connection's loop, read by those of the partitions.
+    private volatile boolean hasEnded;
+
+    /// @param id larger than that of every earlier session on this node
+    ShareSession(long id, String group, String member) {
+        this.id = id;
+        this.group = group;
+        this.member = member;
+    }
+
+    long id() {
+        return id;
+    }
+
+    String group() {
+        return group;
+    }
+
+    String member() {
+        return member;
+    }
+
+    /// Whether the member gets nothing any more. Any thread.
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /// Must be called before the partitions release what the member has. Otherwise a request in progress could acquire
+    /// further records, which nothing would release.
+    void end() {
+        hasEnded = true;
+    }
+
+    ProcessingPace pace() {
+        return pace;
+    }
+
+    int nextEpoch() {
+        return nextEpoch;
+    }
+
+    /// The largest epoch is followed by 1, because 0 means "new session".
+    void startRequest() {
+        nextEpoch = nextEpoch == Integer.MAX_VALUE ? 1 : nextEpoch + 1;
+    }
+
+    /// The client has started the session anew. What it has got remains its own.
+    void restart() {
+        nextEpoch = 1;
+        partitions.clear();
+    }
+
+    int size() {
+        return partitions.size();
+    }
+
+    void add(PartitionId partition) {
+        partitions.add(partition);
+    }
+
+    /// Returns whether the partition was in the session.
+    boolean remove(PartitionId partition) {
+        return partitions.remove(partition);
+    }
+
+    /// In the order in which to fetch from them.
+    List<PartitionId> partitions() {
+        return new ArrayList<>(partitions);
+    }
+
+    /// The next fetch begins with other partitions, so that all get their turn.
+    void moveToBack(PartitionId partition) {
+        if (partitions.remove(partition)) partitions.add(partition);
+    }
+}

@@ -1,0 +1,126 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.model.PartitionId;
+import io.millrace.net.Connection;
+import io.millrace.request.RequestContext;
+import io.millrace.request.SessionLimits;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The share sessions of one event loop. Their number is limited, and so is that of the partitions in them.
+final class ShareSessions {
+
+    static final int INITIAL_EPOCH = 0;
+    static final int FINAL_EPOCH = -1;
+
+    sealed interface Result {
+
+        record Active(ShareSession session) implements Result {}
+
+        record Refused(Errors code) implements Result {}
+    }
+
+    private record Key(Connection connection, String group, String member) {}
+
+    /// @param cleanup ends the session when its client disconnects
+    private record Entry(ShareSession session, Runnable cleanup) {}
+
+    private final ShareDeliveries deliveries;
+    private final SessionLimits limits;
+
+    /// Shared by all event loops: a member that reconnects may get to another loop, and its new session needs a larger
+    /// id nevertheless.
+    private final AtomicLong lastId;
+
+    private final Map<Key, Entry> sessions = new HashMap<>();
+    private int partitionCount;
+
+    /// @param limits of this loop
+    /// @param lastId the id of the newest session on this node
+    ShareSessions(ShareDeliveries deliveries, SessionLimits limits, AtomicLong lastId) {
+        this.deliveries = deliveries;
+        this.limits = limits;
+        this.lastId = lastId;
+    }
+
+    /// The session of a request. A request with the initial epoch starts one, and one with the final epoch is
+    /// its last.
+    Result of(RequestContext context, String group, String member, int epoch) {
+        var key = new Key(context.connection(), group, member);
+        var entry = sessions.get(key);
+        var session = entry == null ? null : entry.session();
+        if (epoch == INITIAL_EPOCH) {
+            if (session == null) return start(context, key);
+            partitionCount -= session.size();
+            session.restart();
+            return new Result.Active(session);
+        }
+        if (session == null) return new Result.Refused(Errors.SHARE_SESSION_NOT_FOUND);
+        if (epoch == FINAL_EPOCH) return new Result.Active(session);
+        if (epoch != session.nextEpoch()) return new Result.Refused(Errors.INVALID_SHARE_SESSION_EPOCH);
+        session.startRequest();
+        return new Result.Active(session);
+    }
+
+    private Result start(RequestContext context, Key key) {
+        if (sessions.size() >= limits.sessions()) return new Result.Refused(Errors.SHARE_SESSION_LIMIT_REACHED);
+        var session = new ShareSession(lastId.incrementAndGet(), key.group(), key.member());
+        Runnable cleanup = () -> end(key);
+        sessions.put(key, new Entry(session, cleanup));
+        context.connectionState().addCleanup(cleanup);
+        return new Result.Active(session);
+    }
+
+    /// Applies the changes of a request to the partitions of its session. False if there are too many in all
+    /// sessions now: then this one has to end.
+    boolean update(ShareSession session, ShareFetchRequestData request) {
+        partitionCount -= session.size();
+        try {
+            for (var topic : request.topics()) {
+                for (var partition : topic.partitions()) {
+                    session.add(new PartitionId(topic.topicId(), partition.partitionIndex()));
+                    if (partitionCount + session.size() > limits.partitions()) return false;
+                }
+            }
+            // the client also names partitions here that it only acknowledges
+            for (var topic : request.forgottenTopicsData()) forget(session, topic.topicId(), topic.partitions());
+            return true;
+        } finally {
+            partitionCount += session.size();
+        }
+    }
+
+    private void forget(ShareSession session, Uuid topic, List<Integer> indexes) {
+        for (int index : indexes) {
+            if (session.remove(new PartitionId(topic, index))) deliveries.leave(session, topic, index);
+        }
+    }
+
+    /// Ends a session, and releases what its member has.
+    void end(RequestContext context, ShareSession session) {
+        var key = new Key(context.connection(), session.group(), session.member());
+        var entry = sessions.get(key);
+        if (entry == null || !entry.session().equals(session)) return;
+        context.connectionState().removeCleanup(entry.cleanup());
+        end(key);
+    }
+
+    private void end(Key key) {
+        var entry = sessions.remove(key);
+        if (entry == null) return;
+        var session = entry.session();
+        partitionCount -= session.size();
+        session.end();
+        deliveries.endSession(session.id());
+    }
+
+    /// The number of sessions.
+    int size() {
+        return sessions.size();
+    }
+}

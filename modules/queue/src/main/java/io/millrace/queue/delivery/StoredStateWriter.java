@@ -1,0 +1,143 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.coordinator.delivery.InFlightRecords;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateStore.Change;
+import io.millrace.replica.Shard;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Stores the changes of a group's state in a partition. One write is in progress at a time; what changes
+/// meanwhile is in the next one. Transient errors are retried. Belongs to the loop of the partition.
+final class StoredStateWriter {
+
+    private static final long FIRST_RETRY_NS = 20_000_000;
+    private static final long MAX_RETRY_NS = 1_000_000_000;
+
+    /// What the owner of the state does about the end of a write.
+    interface Listener {
+
+        /// A write is done, and nothing is left to store.
+        void onStored();
+
+        /// The state cannot be written any more: another node leads the partition, or the group's offsets were
+        /// reset.
+        void onRefused(Errors code);
+    }
+
+    private final SharePartition key;
+    private final int leaderEpoch;
+    private final int stateEpoch;
+    private final InFlightRecords records;
+    private final Shard shard;
+    private final DeliveryContext context;
+    private final Listener listener;
+
+    /// Those who wait for the next write.
+    private List<Promise<Errors>> waiting = new ArrayList<>();
+
+    /// Those who wait for the one in progress.
+    private List<Promise<Errors>> storing = new ArrayList<>();
+
+    private boolean isScheduled;
+    private boolean isWriting;
+    private long retryNs = FIRST_RETRY_NS;
+
+    /// Why nothing is written any more; NONE while it is.
+    private Errors refusal = Errors.NONE;
+
+    StoredStateWriter(
+            SharePartition key,
+            int leaderEpoch,
+            StoredStateReader.Result.Found state,
+            Shard shard,
+            DeliveryContext context,
+            Listener listener) {
+        this.key = key;
+        this.leaderEpoch = leaderEpoch;
+        this.stateEpoch = state.epoch();
+        this.records = state.records();
+        this.shard = shard;
+        this.context = context;
+        this.listener = listener;
+    }
+
+    /// Stores what has changed. Completes with NONE when it is committed.
+    Promise<Errors> store() {
+        if (refusal != Errors.NONE) return Promise.completed(refusal);
+        var promise = new Promise<Errors>();
+        waiting.add(promise);
+        schedule();
+        return promise;
+    }
+
+    /// Stores what has changed, if anything; nobody waits for it.
+    void storeChanges() {
+        if (records.hasChanges()) schedule();
+    }
+
+    boolean isIdle() {
+        return !isScheduled && !isWriting && !records.hasChanges();
+    }
+
+    /// At the end of the loop's iteration, so that all that it changes is in one write.
+    private void schedule() {
+        if (isScheduled || isWriting) return;
+        isScheduled = true;
+        shard.loop().atIterationEnd(this::write);
+    }
+
+    private void write() {
+        isScheduled = false;
+        if (refusal != Errors.NONE) return;
+        isWriting = true;
+        storing = waiting;
+        waiting = new ArrayList<>();
+        var changes = records.takeChanges();
+        var change =
+                new Change(stateEpoch, leaderEpoch, changes.startOffset(), changes.completeCount(), changes.batches());
+        context.store().write(shard, key, change).thenAccept(this::onWritten);
+    }
+
+    private void onWritten(Errors code) {
+        if (refusal != Errors.NONE) return;
+        if (code != Errors.NONE) {
+            onFailed(code);
+            return;
+        }
+        isWriting = false;
+        retryNs = FIRST_RETRY_NS;
+        var stored = storing;
+        storing = List.of();
+        if (!waiting.isEmpty() || records.hasChanges()) schedule();
+        stored.forEach(promise -> promise.complete(Errors.NONE));
+        if (isIdle()) listener.onStored();
+    }
+
+    private void onFailed(Errors code) {
+        if (!StoredStateReader.isTransient(code)) {
+            listener.onRefused(code);
+            return;
+        }
+        // it may have been written or not: everything is written again
+        records.markAllChanged();
+        storing.addAll(waiting);
+        waiting = storing;
+        storing = List.of();
+        shard.loop().schedule(retryNs, this::write);
+        retryNs = Math.min(2 * retryNs, MAX_RETRY_NS);
+    }
+
+    /// Writes nothing any more, and refuses everybody who waits.
+    void close(Errors code) {
+        if (refusal != Errors.NONE) return;
+        refusal = code;
+        var refused = new ArrayList<>(storing);
+        refused.addAll(waiting);
+        storing = List.of();
+        waiting = new ArrayList<>();
+        refused.forEach(promise -> promise.complete(code));
+    }
+}

@@ -1,0 +1,13 @@
+/// # queue.delivery: records for the members of share groups
+///
+/// ShareFetch ([ShareFetchHandler]) and ShareAcknowledge ([ShareAcknowledgeHandler]), with their sessions.
+///
+/// [PartitionDelivery] delivers one partition to one group, on the event loop of the partition. It applies the
+/// rules of [io.millrace.coordinator.delivery] and stores what they change. [PartitionDeliveries] has those of one
+/// event loop. A group may consume a view: then [VisibleRecords] selects what it gets of the partition. A request runs
+/// on the loop of its connection, and goes to the loops of its partitions
+/// ([WaitingShareFetch], [ShareAcknowledgements]).
+@NullMarked
+package io.millrace.queue.delivery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,120 @@
+package io.millrace.queue.retention;
+
+import io.millrace.coordinator.group.GroupCommand.PositionQuery;
+import io.millrace.coordinator.group.GroupResponse;
+import io.millrace.coordinator.group.GroupResponse.PositionsFound;
+import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.model.Promise;
+import io.millrace.model.access.Operation;
+import io.millrace.model.retention.GroupPosition;
+import io.millrace.queue.sharestate.ShareStateStore;
+import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
+import io.millrace.replica.Shard;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.request.SequentialHandler;
+import io.millrace.request.coordinator.GroupErrorMapping;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Tells other nodes how far the groups of this node have consumed topics. All other ListGroups requests go to the
+/// handler that lists groups.
+public final class GroupPositionsHandler implements ApiHandler<ListGroupsRequestData, ListGroupsResponseData> {
+
+    /// Asks the group coordinators of this node.
+    @FunctionalInterface
+    public interface Coordinators {
+
+        /// @param caller the shard of the calling loop, on which the promise completes
+        /// @return the response of each coordinator, by its partition of `__consumer_offsets`
+        Promise<Map<Integer, GroupResponse>> findPositions(Shard caller, List<PositionQuery> queries);
+    }
+
+    private final ApiHandler<ListGroupsRequestData, ListGroupsResponseData> listing;
+    private final SequentialHandler<ListGroupsRequestData, ListGroupsResponseData> finding;
+    private final Coordinators coordinators;
+    private final ShareStateStore shareStates;
+
+    /// @param listing     handles all other requests
+    /// @param shareStates the state of share groups
+    /// @param loops       the number of event loops
+    public GroupPositionsHandler(
+            ApiHandler<ListGroupsRequestData, ListGroupsResponseData> listing,
+            Coordinators coordinators,
+            ShareStateStore shareStates,
+            int loops) {
+        this.listing = listing;
+        this.finding = new SequentialHandler<>(this::find, loops, _ -> true);
+        this.coordinators = coordinators;
+        this.shareStates = shareStates;
+    }
+
+    @Override
+    public Promise<ListGroupsResponseData> handle(RequestContext context, ListGroupsRequestData request) {
+        return (GroupPositionsField.isRequested(request) ? finding : listing).handle(context, request);
+    }
+
+    private Promise<ListGroupsResponseData> find(RequestContext context, ListGroupsRequestData request) {
+        if (!context.access().allowsInCluster(Operation.CLUSTER_ACTION))
+            return refused(context, Errors.CLUSTER_AUTHORIZATION_FAILED);
+        List<PositionQuery> queries;
+        try {
+            queries = GroupPositionsField.readQueries(request);
+        } catch (IllegalArgumentException _) {
+            return refused(context, Errors.INVALID_REQUEST);
+        }
+        return coordinators
+                .findPositions(context.shard(), queries)
+                .flatMap(responses -> positions(context.shard(), queries, responses))
+                .map(GroupPositionsField::newResponse);
+    }
+
+    private static Promise<ListGroupsResponseData> refused(RequestContext context, Errors code) {
+        return Promise.completed(new ListGroupsResponseData()
+                .setErrorCode(context.countError(code).code()));
+    }
+
+    /// The answers of all coordinators together. One that refuses may be loading, or has been replaced.
+    private Promise<GroupPositions> positions(
+            Shard caller, List<PositionQuery> queries, Map<Integer, GroupResponse> responses) {
+        var positions = GroupPositions.none(queries.size());
+        var queriesOf = new LinkedHashMap<SharePartition, Integer>();
+        responses.forEach((coordinator, response) -> {
+            switch (response) {
+                case PositionsFound(var topics) -> {
+                    positions.coordinators().add(coordinator);
+                    for (int i = 0; i < topics.size(); i++) {
+                        int query = i;
+                        var topicId = queries.get(i).topic().topicId();
+                        var found = topics.get(i);
+                        found.slowest().forEach((partition, position) -> positions.add(query, partition, position));
+                        found.shareGroups().forEach((group, partitions) -> {
+                            for (int partition : partitions)
+                                queriesOf.put(new SharePartition(group, topicId, partition), query);
+                        });
+                    }
+                }
+                case Refused _ -> {}
+                default -> throw GroupErrorMapping.unexpectedResponse(response);
+            }
+        });
+        return shareStates.summaries(caller, queriesOf.keySet()).map(results -> {
+            queriesOf.forEach((partition, query) -> positions.add(
+                    query,
+                    partition.partition(),
+                    new GroupPosition(partition.group(), startOffset(results.get(partition)))));
+            return positions;
+        });
+    }
+
+    /// All records before it are done. A group whose state cannot be read keeps its records.
+    private static long startOffset(@Nullable SummaryResult result) {
+        return result instanceof SummaryResult.Found found ? found.startOffset() : GroupPosition.NOTHING_CONSUMED;
+    }
+}

@@ -1,0 +1,178 @@
+package io.millrace.queue.sharestate;
+
+import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.controller.AccessCommand.CreateAcls;
+import io.millrace.metadata.controller.AccessCommand.NewAcl;
+import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.TopicCommand.CreateTopics;
+import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
+import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Promise;
+import io.millrace.model.access.AccessRules;
+import io.millrace.model.access.Acl;
+import io.millrace.model.access.Client;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.access.ResourceType;
+import io.millrace.quorum.Quorum;
+import io.millrace.replica.Shard;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.MetadataBarrier;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Finds the dead-letter topic of a share group, and creates it when it is needed for the first time.
+public final class DeadLetterTopics {
+
+    /// A dead letter is larger than its record, by the headers that tell where it is from.
+    private static final int MAX_HEADER_BYTES = 64 << 10;
+
+    private static final AccessRules CLOSED = new AccessRules(Set.of(), false);
+
+    /// What a group's records are sent to.
+    sealed interface Target {
+
+        /// The group has no dead-letter topic.
+        record None() implements Target {}
+
+        record Ready(Topic topic) implements Target {}
+
+        /// @param reason for the log: what has to be changed
+        record Refused(Errors code, String reason) implements Target {}
+    }
+
+    private final Quorum quorum;
+    private final MetadataBarrier barrier;
+    private final EffectiveConfig configs;
+    private final Supplier<Uuid> newIds;
+
+    public DeadLetterTopics(Quorum quorum, MetadataBarrier barrier, EffectiveConfig configs, Supplier<Uuid> newIds) {
+        this.quorum = quorum;
+        this.barrier = barrier;
+        this.configs = configs;
+        this.newIds = newIds;
+    }
+
+    /// The target for a group's records of `consumed`, which may be a view.
+    ///
+    /// @param caller the shard of the calling loop, on which the promise completes
+    Promise<Target> find(Shard caller, String group, Topic consumed) {
+        var image = caller.image();
+        var source = image.topic(image.sourceId(consumed.id())).orElseThrow();
+        var server = configs.serverValues(image);
+        var configured = image.config(ConfigResource.group(group)).get(DeadLetterSettings.TOPIC.name());
+        var own = DeadLetterSettings.topicOf(group, configured, server).orElse("");
+        if (own.isEmpty()) return Promise.completed(new Target.None());
+        // The group reads its own dead-letter topic. It would get a record that it rejects there again and again.
+        boolean isSource = own.equals(source.name());
+        var name = isSource ? DeadLetterSettings.defaultTopic(own, server) : own;
+        var existing = image.topic(name);
+        boolean isWanted = configured != null || isSource;
+        if (existing.isEmpty() && !isWanted && !server.get(DeadLetterSettings.AUTO_CREATE))
+            return Promise.completed(new Target.None());
+        var settings = existing.isPresent() ? configs.topicValues(image, name) : null;
+        var refusal = DeadLetterSettings.refusal(name, settings, server);
+        if (refusal.isPresent()) return refused(refusal.get());
+        return existing.isPresent()
+                ? Promise.completed(new Target.Ready(existing.get()))
+                : create(caller, name, group, source, consumed);
+    }
+
+    /// Whether dead letters contain the whole record.
+    boolean copiesRecords(ClusterImage image, String group) {
+        var settings = ConfigValues.of(image.config(ConfigResource.group(group)));
+        return settings.get(DeadLetterSettings.COPY_RECORD);
+    }
+
+    /// The largest batch that the topic accepts.
+    long maxBatchBytes(ClusterImage image, Topic topic) {
+        return configs.topicValues(image, topic.name()).get(TopicSettings.MAX_MESSAGE_BYTES);
+    }
+
+    private static Promise<Target> refused(String reason) {
+        return Promise.completed(new Target.Refused(Errors.POLICY_VIOLATION, reason));
+    }
+
+    /// Creates the topic with the replication factor of `source`. Users get the rights that they have for what the
+    /// group consumes, before the first record is there.
+    private Promise<Target> create(Shard caller, String name, String group, Topic source, Topic consumed) {
+        if (TopicNameRules.validate(name).isPresent() || TopicNameRules.isInternal(name))
+            return refused("'%s' is not a valid name".formatted(name));
+        var image = caller.image();
+        var server = configs.serverValues(image);
+        long maxBytes = configs.topicValues(image, source.name()).get(TopicSettings.MAX_MESSAGE_BYTES);
+        var settings = List.of(
+                new ConfigEntry(TopicSettings.DEAD_LETTER_QUEUE.name(), "true"),
+                new ConfigEntry(
+                        TopicSettings.MAX_MESSAGE_BYTES.name(),
+                        Long.toString(Math.min(Integer.MAX_VALUE, maxBytes + MAX_HEADER_BYTES))));
+        int replicas = ConfigValues.of(image.config(ConfigResource.topic(source.name())))
+                .get(TopicSettings.REPLICATION_FACTOR);
+        var topic = new NewTopic(name, newIds.get(), -1, replicas > 0 ? replicas : -1, List.of(), settings);
+        var defaults = new CreationDefaults(
+                server.get(ServerSettings.NUM_PARTITIONS), server.get(ServerSettings.REPLICATION_FACTOR));
+        return copyAcls(caller, consumed.name(), group, name)
+                .flatMap(copied -> copied instanceof ControllerResponse.Refused
+                        ? Promise.completed(copied)
+                        : quorum.submit(
+                                new CreateTopics(
+                                        List.of(topic), defaults, image.topics().size(), false),
+                                caller.loop()))
+                .flatMap(response -> {
+                    var code = response instanceof ControllerResponse.TopicsCreated(var created)
+                            ? created.getFirst().code()
+                            : Errors.LEADER_NOT_AVAILABLE;
+                    return barrier.whenApplied(caller).map(_ -> created(caller, name, code));
+                });
+    }
+
+    /// Another node may have created the topic at the same time.
+    private static Target created(Shard caller, String name, Errors code) {
+        var topic = caller.image().topic(name);
+        return topic.isPresent()
+                ? new Target.Ready(topic.get())
+                : new Target.Refused(
+                        code == Errors.NONE ? Errors.LEADER_NOT_AVAILABLE : code,
+                        "topic %s could not be created: %s".formatted(name, code.message()));
+    }
+
+    /// Copies the rights that users have for what the group consumes. The topic also gets records of the group's other
+    /// topics,
+    /// so users who may not consume as this group may only see that it exists, and not read it. Without any ACL, it
+    /// could be open to everybody.
+    private Promise<ControllerResponse> copyAcls(Shard caller, String consumed, String group, String target) {
+        var image = caller.image();
+        var acls = image.accessControl().acls();
+        var rules = Objects.requireNonNullElse(AccessSettings.rules(configs.serverValues(image)), CLOSED);
+        var pattern = ResourcePattern.of(ResourceType.TOPIC, target);
+        var copies = acls.matching(ResourceType.TOPIC, consumed).stream()
+                .filter(acl -> !acl.resources().matches(ResourceType.TOPIC, target))
+                .map(acl -> {
+                    var user = new Client(acl.principal(), acl.host());
+                    boolean isFull = !acl.isAllowing()
+                            || rules.decide(acls, user, Operation.READ, ResourceType.GROUP, group)
+                                    .isAllowed();
+                    var operation = isFull ? acl.operation() : Operation.DESCRIBE;
+                    return new Acl(pattern, acl.principal(), acl.host(), operation, acl.permission());
+                })
+                .distinct()
+                .map(acl -> new NewAcl(newIds.get(), acl))
+                .toList();
+        return copies.isEmpty()
+                ? Promise.completed(new ControllerResponse.Done())
+                : quorum.submit(new CreateAcls(copies), caller.loop());
+    }
+}

@@ -1,0 +1,301 @@
+package io.millrace.queue.sharestate;
+
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.Clock;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.metrics.Metrics;
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.LogRecord.Header;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.queue.sharestate.DeadLetterTopics.Target;
+import io.millrace.replica.Partition;
+import io.millrace.replica.Shard;
+import io.millrace.replica.ShardContext;
+import io.millrace.replica.Shards;
+import io.millrace.request.ColdReads;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.RecordRangeReader;
+import io.millrace.request.RecordRangeReader.Chunk;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.LeaderAppends;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Writes dead letters to the leaders of their topic, on any node: copies of the records with headers that tell
+/// where they are from. The headers have the names and form of Kafka 4.4.
+///
+/// The records of one partition go to one partition, in order. A write that is repeated can add a record twice;
+/// both copies have the same headers.
+final class DeadLetterWriter implements DeadLetters {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
+
+    static final String TOPIC_HEADER = "__dlq.errors.topic";
+    static final String PARTITION_HEADER = "__dlq.errors.partition";
+    static final String OFFSET_HEADER = "__dlq.errors.offset";
+    static final String GROUP_HEADER = "__dlq.errors.group";
+    static final String DELIVERY_COUNT_HEADER = "__dlq.errors.delivery.count";
+    static final String MESSAGE_HEADER = "__dlq.errors.message";
+
+    /// A batch has more than one record only up to this size.
+    private static final long BATCH_BYTES = 1 << 20;
+
+    /// The most bytes of records that are read at once, unless one is larger. That is more than a batch, because
+    /// compressed records have to be decompressed from the beginning of their batch each time.
+    private static final long READ_BYTES = 4 << 20;
+
+    /// Dead records that are closer to each other than this are read together.
+    private static final long MAX_GAP = 1_000;
+
+    /// How many writes an event loop runs at a time; the others wait. Each has [#READ_BYTES] in memory.
+    private static final int MAX_RUNNING = 8;
+
+    /// How many of them may be for the same group.
+    private static final int MAX_RUNNING_PER_GROUP = 2;
+
+    /// A share group and a topic that it consumes.
+    private record GroupTopic(String group, Uuid topicId) {}
+
+    /// Why the records of a topic cannot be sent to the dead-letter topic of a group, as it was logged last.
+    /// Shared by all event loops.
+    private final Map<GroupTopic, String> loggedProblems = new ConcurrentHashMap<>();
+
+    /// After that many, all of them are logged again when they are retried.
+    private static final int MAX_LOGGED_PROBLEMS = 1_000;
+
+    private final DeadLetterTopics topics;
+    private final Function<Shard, BrokerClients> brokers;
+    private final RecordRangeReader reader;
+    private final Clock clock;
+    private final Metrics.Counter written;
+    private final List<GroupWriteLimiter> limiters;
+
+    /// @param brokers returns the clients of a shard's event loop
+    DeadLetterWriter(
+            ShardContext context, Shards shards, DeadLetterTopics topics, Function<Shard, BrokerClients> brokers) {
+        this.topics = topics;
+        this.brokers = brokers;
+        this.reader = new RecordRangeReader(context.codecs().reader(), new ColdReads(FileTaskRunner.of(context)));
+        this.clock = context.clock();
+        this.written = context.metrics()
+                .counter(
+                        "millrace_dead_letters_total",
+                        "Records that share groups could not process, written to dead-letter topics");
+        this.limiters = shards.all().stream()
+                .map(_ -> new GroupWriteLimiter(MAX_RUNNING, MAX_RUNNING_PER_GROUP))
+                .toList();
+    }
+
+    @Override
+    public Promise<Errors> write(
+            Shard owner, SharePartition partition, List<DeadRecords> records, LongConsumer onProgress) {
+        return limiters.get(owner.loop().index())
+                .submit(partition.group(), () -> findTopic(owner, partition, records, onProgress));
+    }
+
+    private Promise<Errors> findTopic(
+            Shard owner, SharePartition id, List<DeadRecords> records, LongConsumer onProgress) {
+        var consumed = owner.image().readableTopic(id.topicId());
+        var partition = owner.partitionIfOpen(owner.image().sourceId(id.topicId()), id.partition());
+        if (consumed.isEmpty() || partition == null || !partition.isLeader())
+            return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+        return topics.find(owner, id.group(), consumed.get()).flatMap(target -> switch (target) {
+            case Target.None _ -> Promise.completed(Errors.NONE);
+            case Target.Refused(var code, var reason) -> {
+                logProblem(id, consumed.get(), reason);
+                yield Promise.completed(code);
+            }
+            case Target.Ready(var topic) -> {
+                loggedProblems.remove(new GroupTopic(id.group(), id.topicId()));
+                yield new Copy(owner, partition, id, records, topic, onProgress).run();
+            }
+        });
+    }
+
+    /// Once for each reason, although the records are retried.
+    private void logProblem(SharePartition id, Topic consumed, String reason) {
+        if (loggedProblems.size() >= MAX_LOGGED_PROBLEMS) loggedProblems.clear();
+        if (reason.equals(loggedProblems.put(new GroupTopic(id.group(), id.topicId()), reason))) return;
+        LOG.warn(
+                "records of topic {} cannot be sent to the dead-letter topic of share group {}, and wait: {}",
+                consumed.name(),
+                id.group(),
+                reason);
+    }
+
+    /// Copies records from one partition to another, one batch after the other, until one cannot be written. The
+    /// caller tries again later, so that others can write meanwhile.
+    private final class Copy {
+
+        private final Shard owner;
+        private final Partition source;
+        private final SharePartition id;
+
+        /// By their first offset. Does not change, because file threads read it too.
+        private final NavigableMap<Long, DeadRecords> dead = new TreeMap<>();
+
+        private final Topic target;
+        private final int targetPartition;
+        private final LongConsumer onProgress;
+        private final Promise<Errors> result = new Promise<>();
+
+        private Copy(
+                Shard owner,
+                Partition source,
+                SharePartition id,
+                List<DeadRecords> records,
+                Topic target,
+                LongConsumer onProgress) {
+            this.owner = owner;
+            this.source = source;
+            this.id = id;
+            for (var range : records) dead.put(range.offsets().first(), range);
+            this.target = target;
+            this.targetPartition = id.partition() % target.partitions().size();
+            this.onProgress = onProgress;
+        }
+
+        private Promise<Errors> run() {
+            readFrom(0);
+            return result;
+        }
+
+        private void readFrom(long offset) {
+            var offsets = nextToRead(offset);
+            if (offsets.count() == 0) {
+                result.complete(Errors.NONE);
+                return;
+            }
+            reader.read(owner, source, offsets, this::isDead, READ_BYTES).thenAccept(chunk -> {
+                switch (chunk) {
+                    case Chunk.Records(var records, long next) -> write(deadLetters(records), 0, next);
+                    case Chunk.Failed(var code) when code == Errors.CORRUPT_MESSAGE -> writeUnreadable(offsets);
+                    case Chunk.Failed(var code) -> result.complete(code);
+                }
+            });
+        }
+
+        /// The next dead records, and those in small gaps between them: they are often in the same batch, which is
+        /// read and decompressed only once.
+        private OffsetRange nextToRead(long offset) {
+            var current = dead.floorEntry(offset);
+            boolean isInside = current != null && current.getValue().offsets().end() > offset;
+            var next = isInside ? current : dead.higherEntry(offset);
+            if (next == null) return new OffsetRange(offset, offset);
+            long end = next.getValue().offsets().end();
+            for (var range : dead.tailMap(next.getKey(), false).values()) {
+                if (range.offsets().first() - end > MAX_GAP) break;
+                end = range.offsets().end();
+            }
+            return new OffsetRange(Math.max(offset, next.getKey()), end);
+        }
+
+        private boolean isDead(long offset) {
+            var range = dead.floorEntry(offset);
+            return range != null && range.getValue().offsets().contains(offset);
+        }
+
+        /// Writes the dead letters from `index` on, and then reads on at `next`.
+        private void write(List<LogRecord> letters, int index, long next) {
+            if (index == letters.size()) {
+                readFrom(next);
+                return;
+            }
+            var batch = new BatchBuilder();
+            long freeBytes = Math.min(BATCH_BYTES, maxRecordBytes());
+            int end = index;
+            do {
+                batch.add(letters.get(end));
+                freeBytes -= BatchBuilder.maxSizeOf(letters.get(end));
+                end++;
+            } while (end < letters.size() && BatchBuilder.maxSizeOf(letters.get(end)) <= freeBytes);
+            int nextIndex = end;
+            send(batch.build()).thenAccept(code -> {
+                if (code != Errors.NONE) {
+                    result.complete(code);
+                    return;
+                }
+                written.add(nextIndex - index);
+                long writtenEnd = letters.get(nextIndex - 1).offset() + 1;
+                if (writtenEnd < dead.lastEntry().getValue().offsets().end()) onProgress.accept(writtenEnd);
+                write(letters, nextIndex, next);
+            });
+        }
+
+        private Promise<Errors> send(ByteBuffer batch) {
+            return LeaderAppends.append(
+                    brokers.apply(owner), owner, new PartitionId(target.id(), targetPartition), targetPartition, batch);
+        }
+
+        /// The most bytes that the topic accepts for the records of a batch.
+        private long maxRecordBytes() {
+            return topics.maxBatchBytes(owner.image(), target) - RecordBatch.HEADER_BYTES;
+        }
+
+        /// The records keep their offsets, which are those in the source.
+        private List<LogRecord> deadLetters(List<LogRecord> records) {
+            boolean isCopied = topics.copiesRecords(owner.image(), id.group());
+            long maxBytes = maxRecordBytes();
+            return records.stream()
+                    .map(record -> isCopied ? copy(record, maxBytes) : reference(record.offset(), ""))
+                    .toList();
+        }
+
+        private LogRecord copy(LogRecord record, long maxBytes) {
+            var headers = new ArrayList<>(record.headers());
+            headers.addAll(originHeaders(record.offset(), ""));
+            var letter =
+                    new LogRecord(record.offset(), clock.wallMs(), record.key(), record.value(), List.copyOf(headers));
+            return BatchBuilder.maxSizeOf(letter) <= maxBytes
+                    ? letter
+                    : reference(record.offset(), "; the record is too large for the dead-letter topic");
+        }
+
+        /// A dead letter that has only headers: the record stays where it is.
+        private LogRecord reference(long offset, String remark) {
+            return new LogRecord(offset, clock.wallMs(), null, null, originHeaders(offset, remark));
+        }
+
+        private List<Header> originHeaders(long offset, String remark) {
+            var about = Objects.requireNonNull(dead.floorEntry(offset)).getValue();
+            return List.of(
+                    header(TOPIC_HEADER, source.topic()),
+                    header(PARTITION_HEADER, Integer.toString(id.partition())),
+                    header(OFFSET_HEADER, Long.toString(offset)),
+                    header(GROUP_HEADER, id.group()),
+                    header(DELIVERY_COUNT_HEADER, Integer.toString(about.deliveryCount())),
+                    header(MESSAGE_HEADER, about.reason() + remark));
+        }
+
+        /// The first batch can never be read, for example because it is too large when it is decompressed. Without
+        /// these dead letters, the group could not get past it.
+        private void writeUnreadable(OffsetRange offsets) {
+            long end = Math.min(offsets.end(), reader.endOfBatch(source, offsets.first()));
+            var letters = new ArrayList<LogRecord>();
+            for (long offset = offsets.first(); offset < end; offset++)
+                if (isDead(offset)) letters.add(reference(offset, "; the record cannot be read"));
+            write(letters, 0, end);
+        }
+    }
+
+    private static Header header(String name, String value) {
+        return new Header(name, ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)));
+    }
+}

@@ -1,0 +1,161 @@
+package io.millrace.queue.sharestate;
+
+import io.millrace.coordinator.sharestate.ShareCommand;
+import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareRecord;
+import io.millrace.coordinator.sharestate.ShareResponse;
+import io.millrace.coordinator.sharestate.ShareStateMachine;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.record.LogRecord;
+import io.millrace.replica.Shard;
+import io.millrace.replica.ShardContext;
+import io.millrace.replica.Shards;
+import io.millrace.replica.host.TaskExecutor;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.request.coordinator.CoordinatorKind;
+import io.millrace.request.coordinator.CoordinatorRuntime;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Hosts the share coordinator of this node: one state machine for each partition of `__share_group_state` that
+/// the node leads. Also holds the clients with which it reaches the share coordinators on other nodes.
+public final class ShareCoordinator {
+
+    private final CoordinatorRuntime<ShareStateMachine, ShareCommand, ShareRecord, ShareResponse> coordinators;
+
+    /// Indexed by event loop.
+    private final List<ShareStateClient> clients = new ArrayList<>();
+
+    /// Indexed by event loop. Dead letters must not delay the requests about states.
+    private final List<BrokerClients> deadLetterClients = new ArrayList<>();
+
+    private final ShardContext context;
+    private final Shards shards;
+
+    public ShareCoordinator(ShardContext context, Shards shards, ShareCoordinatorConfig config) {
+        this.context = context;
+        this.shards = shards;
+        this.coordinators = new CoordinatorRuntime<>(new Kind(config), context, shards);
+        for (var shard : shards.all()) {
+            var brokers = BrokerClients.of(context, shards, shard, "share group state");
+            clients.add(new ShareStateClient(shard, context.nodeId(), context.clock(), brokers));
+            deadLetterClients.add(BrokerClients.of(context, shards, shard, "dead letters"));
+        }
+    }
+
+    /// Starts and stops coordinators according to the partitions that this node leads. Called on the shard's loop
+    /// after the shard has applied a new metadata image.
+    public void onMetadataUpdate(Shard shard) {
+        coordinators.onMetadataUpdate(shard);
+    }
+
+    /// Closes the shard's coordinators and clients when the node shuts down. Called on the shard's loop.
+    public void close(Shard shard) {
+        coordinators.close(shard);
+        clients.get(shard.loop().index()).close();
+        deadLetterClients.get(shard.loop().index()).close();
+    }
+
+    /// The state of all share groups, wherever it is.
+    public ShareStateStore stateStore() {
+        return new RemoteShareStateStore(caller -> clients.get(caller.loop().index()));
+    }
+
+    /// Writes records to the dead-letter topics of their groups.
+    public DeadLetters deadLetters(DeadLetterTopics topics) {
+        return new DeadLetterWriter(
+                context,
+                shards,
+                topics,
+                owner -> deadLetterClients.get(owner.loop().index()));
+    }
+
+    /// Submits a command about a partition to its coordinator. The promise completes on the loop of `caller`: with
+    /// the state machine's response, or with [ShareResponse.Refused] if this node is not the coordinator or is
+    /// temporarily unable to respond.
+    ///
+    /// @param caller  the shard of the calling event loop
+    /// @param command creates the command, given the token that links the response to it
+    Promise<ShareResponse> submit(Shard caller, SharePartition partition, LongFunction<ShareCommand> command) {
+        return coordinators.callCoordinator(
+                caller,
+                partition.coordinatorKey(),
+                (owner, coordinator) -> exists(owner, partition)
+                        ? coordinator.submit(command)
+                        : Promise.completed(new ShareResponse.Refused(Errors.UNKNOWN_TOPIC_OR_PARTITION)));
+    }
+
+    private static boolean exists(Shard shard, SharePartition partition) {
+        return shard.image()
+                .readableTopic(partition.topicId())
+                .flatMap(topic -> topic.partition(partition.partition()))
+                .isPresent();
+    }
+
+    private record Kind(ShareCoordinatorConfig config)
+            implements CoordinatorKind<ShareStateMachine, ShareCommand, ShareRecord, ShareResponse> {
+
+        @Override
+        public String topic() {
+            return TopicNameRules.SHARE_GROUP_STATE;
+        }
+
+        @Override
+        public ShareStateMachine newStateMachine() {
+            return new ShareStateMachine(config);
+        }
+
+        @Override
+        public LogRecord encode(ShareRecord record, long timestampMs) {
+            return ShareRecordCodec.encode(record, timestampMs);
+        }
+
+        @Override
+        public Optional<ShareRecord> decode(@Nullable ByteBuffer key, @Nullable ByteBuffer value) {
+            return ShareRecordCodec.decode(key, value);
+        }
+
+        @Override
+        public ShareRecord withTime(ShareRecord record, LongUnaryOperator convert) {
+            return record instanceof ShareRecord.Snapshot snapshot
+                    ? snapshot.withWriteTime(convert.applyAsLong(snapshot.writtenMs()))
+                    : record;
+        }
+
+        @Override
+        public ShareCommand loadedCommand(Shard shard) {
+            return new ShareCommand.Loaded();
+        }
+
+        @Override
+        public Duration commitTimeout() {
+            return Duration.ofMillis(config.commitTimeoutMs());
+        }
+
+        @Override
+        public ShareResponse errorResponse(Errors code) {
+            return new ShareResponse.Refused(code);
+        }
+
+        /// Logs nothing: acknowledgements are too frequent.
+        @Override
+        public void onApplied(ShareRecord record) {}
+
+        @Override
+        public TaskExecutor<ShareCommand> taskExecutor(
+                Shard shard, PartitionId partition, int epoch, BooleanSupplier isClosed) {
+            return new ShareLogPruner(shard, partition);
+        }
+    }
+}

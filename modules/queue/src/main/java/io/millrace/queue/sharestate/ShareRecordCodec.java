@@ -1,0 +1,149 @@
+package io.millrace.queue.sharestate;
+
+import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareRecord;
+import io.millrace.coordinator.sharestate.ShareRecord.Deleted;
+import io.millrace.coordinator.sharestate.ShareRecord.Snapshot;
+import io.millrace.coordinator.sharestate.ShareRecord.Update;
+import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.coordinator.sharestate.StateBatch;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.statemachine.Ephemeral;
+import io.millrace.request.coordinator.KafkaFieldReader;
+import io.millrace.request.coordinator.KafkaFieldWriter;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Encodes and decodes the records of `__share_group_state`, byte for byte as Kafka 4.4 writes them.
+///
+/// A key starts with its type: 0 for a snapshot, 1 for an update. A value starts with its version, which is 0. A
+/// snapshot without value is a deletion. Records of other types are skipped.
+final class ShareRecordCodec {
+
+    private static final int SNAPSHOT_KEY = 0;
+    private static final int UPDATE_KEY = 1;
+    private static final int VALUE_VERSION = 0;
+
+    /// The number of records in a final state; missing if it is not known.
+    private static final int COMPLETE_COUNT_TAG = 0;
+
+    private ShareRecordCodec() {}
+
+    /// @param record      not an [Ephemeral] one, which is never written
+    /// @param timestampMs the record's timestamp in the log
+    static LogRecord encode(ShareRecord record, long timestampMs) {
+        return switch (record) {
+            case Snapshot snapshot ->
+                LogRecord.of(timestampMs, key(SNAPSHOT_KEY, snapshot.partition()), value(snapshot));
+            case Update update -> LogRecord.of(timestampMs, key(UPDATE_KEY, update.partition()), value(update));
+            case Deleted(var partition) -> LogRecord.of(timestampMs, key(SNAPSHOT_KEY, partition), null);
+            case Ephemeral _ ->
+                throw new IllegalArgumentException("this record is never written to the log: " + record);
+        };
+    }
+
+    /// Returns the record, or empty if its type is skipped.
+    ///
+    /// @throws IllegalArgumentException if the bytes are malformed
+    static Optional<ShareRecord> decode(@Nullable ByteBuffer key, @Nullable ByteBuffer value) {
+        if (key == null) throw new IllegalArgumentException("a record of __share_group_state has no key");
+        var in = new KafkaFieldReader(key);
+        int type = in.int16();
+        if (type != SNAPSHOT_KEY && type != UPDATE_KEY) return Optional.empty();
+        var partition = new SharePartition(in.string(false), in.uuid(), in.int32());
+        if (value == null) return type == SNAPSHOT_KEY ? Optional.of(new Deleted(partition)) : Optional.empty();
+        var fields = new KafkaFieldReader(value);
+        int version = fields.int16();
+        if (version != VALUE_VERSION)
+            throw new IllegalArgumentException("unsupported version of a record's value: " + version);
+        return Optional.of(type == SNAPSHOT_KEY ? snapshot(partition, fields) : update(partition, fields));
+    }
+
+    private static ByteBuffer key(int type, SharePartition partition) {
+        return new KafkaFieldWriter()
+                .int16(type)
+                .string(partition.group())
+                .uuid(partition.topicId())
+                .int32(partition.partition())
+                .toBuffer();
+    }
+
+    private static ByteBuffer value(Snapshot snapshot) {
+        var state = snapshot.state();
+        var out = new KafkaFieldWriter()
+                .int16(VALUE_VERSION)
+                .int32(snapshot.snapshotEpoch())
+                .int32(state.epoch())
+                .int32(state.leaderEpoch())
+                .int64(state.startOffset())
+                .int64(snapshot.createdMs())
+                .int64(snapshot.writtenMs());
+        return batchesAndCount(out, state.batches(), state.completeCount());
+    }
+
+    private static ByteBuffer value(Update update) {
+        var out = new KafkaFieldWriter()
+                .int16(VALUE_VERSION)
+                .int32(update.snapshotEpoch())
+                .int32(update.leaderEpoch())
+                .int64(update.startOffset());
+        return batchesAndCount(out, update.batches(), update.completeCount());
+    }
+
+    private static ByteBuffer batchesAndCount(KafkaFieldWriter out, List<StateBatch> batches, int completeCount) {
+        out.arrayLength(batches.size());
+        for (var batch : batches) {
+            out.int64(batch.offsets().first())
+                    .int64(batch.offsets().end() - 1)
+                    .int8(batch.state().number())
+                    .int16(batch.deliveryCount())
+                    .varint(0);
+        }
+        boolean isKnown = completeCount != ShareState.UNKNOWN_COUNT;
+        out.varint(isKnown ? 1 : 0);
+        if (isKnown) out.tag(COMPLETE_COUNT_TAG, new KafkaFieldWriter().int32(completeCount));
+        return out.toBuffer();
+    }
+
+    private static Snapshot snapshot(SharePartition partition, KafkaFieldReader in) {
+        int snapshotEpoch = in.int32();
+        int epoch = in.int32();
+        int leaderEpoch = in.int32();
+        long startOffset = in.int64();
+        long createdMs = in.int64();
+        long writtenMs = in.int64();
+        var batches = batches(in);
+        var state = new ShareState(epoch, leaderEpoch, startOffset, completeCount(in), batches);
+        return new Snapshot(partition, snapshotEpoch, state, createdMs, writtenMs);
+    }
+
+    private static Update update(SharePartition partition, KafkaFieldReader in) {
+        int snapshotEpoch = in.int32();
+        int leaderEpoch = in.int32();
+        long startOffset = in.int64();
+        var batches = batches(in);
+        return new Update(partition, snapshotEpoch, leaderEpoch, startOffset, completeCount(in), batches);
+    }
+
+    private static List<StateBatch> batches(KafkaFieldReader in) {
+        int count = in.arrayLength(true);
+        var batches = new ArrayList<StateBatch>();
+        for (; count > 0; count--) {
+            var offsets = new OffsetRange(in.int64(), in.int64() + 1);
+            var state = DeliveryState.of((byte) in.int8());
+            batches.add(new StateBatch(offsets, state, in.int16()));
+            in.skipTags();
+        }
+        return List.copyOf(batches);
+    }
+
+    private static int completeCount(KafkaFieldReader in) {
+        var tag = in.tag(COMPLETE_COUNT_TAG);
+        return tag == null ? ShareState.UNKNOWN_COUNT : tag.int32();
+    }
+}

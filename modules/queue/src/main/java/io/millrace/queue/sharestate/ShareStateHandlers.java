@@ -1,0 +1,233 @@
+package io.millrace.queue.sharestate;
+
+import io.millrace.coordinator.sharestate.ShareCommand;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareResponse;
+import io.millrace.coordinator.sharestate.ShareResponse.Done;
+import io.millrace.coordinator.sharestate.ShareResponse.Found;
+import io.millrace.coordinator.sharestate.ShareResponse.Refused;
+import io.millrace.model.Promise;
+import io.millrace.request.RequestContext;
+import io.millrace.request.coordinator.GroupErrorMapping;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
+import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
+import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
+import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The APIs of the share coordinator: InitializeShareGroupState, ReadShareGroupState and DeleteShareGroupState,
+/// version 0, WriteShareGroupState and ReadShareGroupStateSummary, versions 0 and 1. Sent by brokers.
+///
+/// The partitions of a request may have different coordinators, and are processed independently of each other. As
+/// in Kafka, a request without a group gets a response without partitions.
+public final class ShareStateHandlers {
+
+    private final ShareCoordinator coordinator;
+
+    public ShareStateHandlers(ShareCoordinator coordinator) {
+        this.coordinator = coordinator;
+    }
+
+    public Promise<InitializeShareGroupStateResponseData> initialize(
+            RequestContext context, InitializeShareGroupStateRequestData request) {
+        return forEach(
+                        withGroup(request.groupId(), request.topics()),
+                        topic -> forEach(
+                                        topic.partitions(),
+                                        partition -> initialize(
+                                                context,
+                                                new SharePartition(
+                                                        request.groupId(), topic.topicId(), partition.partition()),
+                                                partition))
+                                .map(all -> new InitializeShareGroupStateResponseData.InitializeStateResult()
+                                        .setTopicId(topic.topicId())
+                                        .setPartitions(all)))
+                .map(all -> new InitializeShareGroupStateResponseData().setResults(all));
+    }
+
+    private Promise<InitializeShareGroupStateResponseData.PartitionResult> initialize(
+            RequestContext context, SharePartition id, InitializeShareGroupStateRequestData.PartitionData partition) {
+        return coordinator
+                .submit(
+                        context.shard(),
+                        id,
+                        token ->
+                                new ShareCommand.Initialize(token, id, partition.stateEpoch(), partition.startOffset()))
+                .map(result -> {
+                    var code = errorOf(context, result);
+                    return new InitializeShareGroupStateResponseData.PartitionResult()
+                            .setPartition(id.partition())
+                            .setErrorCode(code.code())
+                            .setErrorMessage(messageOf(code));
+                });
+    }
+
+    public Promise<ReadShareGroupStateResponseData> read(
+            RequestContext context, ReadShareGroupStateRequestData request) {
+        return forEach(
+                        withGroup(request.groupId(), request.topics()),
+                        topic -> forEach(
+                                        topic.partitions(),
+                                        partition -> read(
+                                                context,
+                                                new SharePartition(
+                                                        request.groupId(), topic.topicId(), partition.partition()),
+                                                partition))
+                                .map(all -> new ReadShareGroupStateResponseData.ReadStateResult()
+                                        .setTopicId(topic.topicId())
+                                        .setPartitions(all)))
+                .map(all -> new ReadShareGroupStateResponseData().setResults(all));
+    }
+
+    private Promise<ReadShareGroupStateResponseData.PartitionResult> read(
+            RequestContext context, SharePartition id, ReadShareGroupStateRequestData.PartitionData partition) {
+        return coordinator
+                .submit(context.shard(), id, token -> new ShareCommand.Read(token, id, partition.leaderEpoch()))
+                .map(result -> {
+                    var code = errorOf(context, result);
+                    var answer = new ReadShareGroupStateResponseData.PartitionResult()
+                            .setPartition(id.partition())
+                            .setErrorCode(code.code())
+                            .setErrorMessage(messageOf(code));
+                    if (!(result instanceof Found(var state))) return answer;
+                    return answer.setStateEpoch(state.epoch())
+                            .setStartOffset(state.startOffset())
+                            .setStateBatches(ShareStateMessages.batches(state));
+                });
+    }
+
+    public Promise<WriteShareGroupStateResponseData> write(
+            RequestContext context, WriteShareGroupStateRequestData request) {
+        return forEach(
+                        withGroup(request.groupId(), request.topics()),
+                        topic -> forEach(
+                                        topic.partitions(),
+                                        partition -> write(
+                                                context,
+                                                new SharePartition(
+                                                        request.groupId(), topic.topicId(), partition.partition()),
+                                                partition))
+                                .map(all -> new WriteShareGroupStateResponseData.WriteStateResult()
+                                        .setTopicId(topic.topicId())
+                                        .setPartitions(all)))
+                .map(all -> new WriteShareGroupStateResponseData().setResults(all));
+    }
+
+    private Promise<WriteShareGroupStateResponseData.PartitionResult> write(
+            RequestContext context, SharePartition id, WriteShareGroupStateRequestData.PartitionData partition) {
+        var batches = ShareStateMessages.batches(partition);
+        LongFunction<ShareCommand> command = token -> new ShareCommand.Write(
+                token,
+                id,
+                partition.stateEpoch(),
+                partition.leaderEpoch(),
+                partition.startOffset(),
+                partition.deliveryCompleteCount(),
+                batches.orElseThrow());
+        var response = batches.isEmpty()
+                ? Promise.<ShareResponse>completed(new Refused(Errors.INVALID_REQUEST))
+                : coordinator.submit(context.shard(), id, command);
+        return response.map(result -> {
+            var code = errorOf(context, result);
+            return new WriteShareGroupStateResponseData.PartitionResult()
+                    .setPartition(id.partition())
+                    .setErrorCode(code.code())
+                    .setErrorMessage(messageOf(code));
+        });
+    }
+
+    public Promise<DeleteShareGroupStateResponseData> delete(
+            RequestContext context, DeleteShareGroupStateRequestData request) {
+        return forEach(
+                        withGroup(request.groupId(), request.topics()),
+                        topic -> forEach(
+                                        topic.partitions(),
+                                        partition -> delete(
+                                                context,
+                                                new SharePartition(
+                                                        request.groupId(), topic.topicId(), partition.partition())))
+                                .map(all -> new DeleteShareGroupStateResponseData.DeleteStateResult()
+                                        .setTopicId(topic.topicId())
+                                        .setPartitions(all)))
+                .map(all -> new DeleteShareGroupStateResponseData().setResults(all));
+    }
+
+    private Promise<DeleteShareGroupStateResponseData.PartitionResult> delete(
+            RequestContext context, SharePartition id) {
+        return coordinator
+                .submit(context.shard(), id, token -> new ShareCommand.Delete(token, id))
+                .map(result -> {
+                    var code = errorOf(context, result);
+                    return new DeleteShareGroupStateResponseData.PartitionResult()
+                            .setPartition(id.partition())
+                            .setErrorCode(code.code())
+                            .setErrorMessage(messageOf(code));
+                });
+    }
+
+    public Promise<ReadShareGroupStateSummaryResponseData> readSummary(
+            RequestContext context, ReadShareGroupStateSummaryRequestData request) {
+        return forEach(
+                        withGroup(request.groupId(), request.topics()),
+                        topic -> forEach(
+                                        topic.partitions(),
+                                        partition -> readSummary(
+                                                context,
+                                                new SharePartition(
+                                                        request.groupId(), topic.topicId(), partition.partition())))
+                                .map(all -> new ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult()
+                                        .setTopicId(topic.topicId())
+                                        .setPartitions(all)))
+                .map(all -> new ReadShareGroupStateSummaryResponseData().setResults(all));
+    }
+
+    private Promise<ReadShareGroupStateSummaryResponseData.PartitionResult> readSummary(
+            RequestContext context, SharePartition id) {
+        return coordinator
+                .submit(context.shard(), id, token -> new ShareCommand.ReadSummary(token, id))
+                .map(result -> {
+                    var code = errorOf(context, result);
+                    var answer = new ReadShareGroupStateSummaryResponseData.PartitionResult()
+                            .setPartition(id.partition())
+                            .setErrorCode(code.code())
+                            .setErrorMessage(messageOf(code));
+                    if (!(result instanceof Found(var state))) return answer;
+                    return answer.setStateEpoch(state.epoch())
+                            .setLeaderEpoch(state.leaderEpoch())
+                            .setStartOffset(state.startOffset())
+                            .setDeliveryCompleteCount(state.completeCount());
+                });
+    }
+
+    private static <T> List<T> withGroup(String group, List<T> topics) {
+        return group.isEmpty() ? List.of() : topics;
+    }
+
+    private static <T, R> Promise<List<R>> forEach(List<T> items, Function<T, Promise<R>> work) {
+        return Promise.allOf(items.stream().map(work).toList());
+    }
+
+    /// A missing topic is not the coordinator's own, so this error is not mapped.
+    private static Errors errorOf(RequestContext context, ShareResponse response) {
+        return switch (response) {
+            case Done _, Found _ -> Errors.NONE;
+            case Refused(var code) ->
+                context.countError(
+                        code == Errors.UNKNOWN_TOPIC_OR_PARTITION ? code : GroupErrorMapping.toClientError(code));
+        };
+    }
+
+    private static @Nullable String messageOf(Errors code) {
+        return code == Errors.NONE ? null : code.message();
+    }
+}

@@ -1,0 +1,108 @@
+package io.millrace.queue.sharestate;
+
+import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.coordinator.sharestate.StateBatch;
+import io.millrace.model.OffsetRange;
+import io.millrace.queue.sharestate.ShareStateStore.Change;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData.WriteStateData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Converts states of share groups to fields of Kafka's requests and responses, and back.
+final class ShareStateMessages {
+
+    private ShareStateMessages() {}
+
+    /// The changed batches of a request; empty if they are not valid.
+    static Optional<List<StateBatch>> batches(WriteShareGroupStateRequestData.PartitionData partition) {
+        var batches = new ArrayList<StateBatch>(partition.stateBatches().size());
+        for (var batch : partition.stateBatches()) {
+            boolean isValid = batch.firstOffset() >= 0
+                    && batch.lastOffset() >= batch.firstOffset()
+                    && batch.lastOffset() < Long.MAX_VALUE
+                    && DeliveryState.isValid(batch.deliveryState());
+            if (!isValid) return Optional.empty();
+            batches.add(batch(batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount()));
+        }
+        return Optional.of(List.copyOf(batches));
+    }
+
+    static List<ReadShareGroupStateResponseData.StateBatch> batches(ShareState state) {
+        return state.batches().stream()
+                .map(batch -> new ReadShareGroupStateResponseData.StateBatch()
+                        .setFirstOffset(batch.offsets().first())
+                        .setLastOffset(batch.offsets().end() - 1)
+                        .setDeliveryState(batch.state().number())
+                        .setDeliveryCount((short) batch.deliveryCount()))
+                .toList();
+    }
+
+    /// The state in a successful response to a leader.
+    static ShareState state(ReadShareGroupStateResponseData.PartitionResult result, int leaderEpoch) {
+        var batches = result.stateBatches().stream()
+                .map(batch ->
+                        batch(batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount()))
+                .toList();
+        int complete = (int) Math.min(
+                Integer.MAX_VALUE,
+                batches.stream()
+                        .filter(batch -> batch.state().isFinal())
+                        .mapToLong(batch -> batch.offsets().count())
+                        .sum());
+        return new ShareState(result.stateEpoch(), leaderEpoch, result.startOffset(), complete, batches);
+    }
+
+    private static StateBatch batch(long first, long last, byte state, short deliveryCount) {
+        return new StateBatch(new OffsetRange(first, last + 1), DeliveryState.of(state), deliveryCount);
+    }
+
+    /// @param changes by partition, all of the same group
+    static WriteShareGroupStateRequestData request(String group, Map<SharePartition, Change> changes) {
+        var topics = new LinkedHashMap<Uuid, WriteStateData>();
+        changes.forEach((partition, change) -> topics.computeIfAbsent(
+                        partition.topicId(), id -> new WriteStateData().setTopicId(id))
+                .partitions()
+                .add(new WriteShareGroupStateRequestData.PartitionData()
+                        .setPartition(partition.partition())
+                        .setStateEpoch(change.epoch())
+                        .setLeaderEpoch(change.leaderEpoch())
+                        .setStartOffset(change.startOffset())
+                        .setDeliveryCompleteCount(change.completeCount())
+                        .setStateBatches(change.batches().stream()
+                                .map(ShareStateMessages::batch)
+                                .toList())));
+        return new WriteShareGroupStateRequestData().setGroupId(group).setTopics(new ArrayList<>(topics.values()));
+    }
+
+    private static WriteShareGroupStateRequestData.StateBatch batch(StateBatch batch) {
+        return new WriteShareGroupStateRequestData.StateBatch()
+                .setFirstOffset(batch.offsets().first())
+                .setLastOffset(batch.offsets().end() - 1)
+                .setDeliveryState(batch.state().number())
+                .setDeliveryCount((short) batch.deliveryCount());
+    }
+
+    /// The error code of each partition.
+    static Map<SharePartition, Errors> errorCodes(String group, WriteShareGroupStateResponseData response) {
+        var codes = new HashMap<SharePartition, Errors>();
+        for (var topic : response.results()) {
+            for (var partition : topic.partitions()) {
+                codes.put(
+                        new SharePartition(group, topic.topicId(), partition.partition()),
+                        Errors.forCode(partition.errorCode()));
+            }
+        }
+        return codes;
+    }
+}

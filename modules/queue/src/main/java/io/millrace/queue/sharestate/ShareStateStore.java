@@ -1,0 +1,66 @@
+package io.millrace.queue.sharestate;
+
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.coordinator.sharestate.StateBatch;
+import io.millrace.model.Promise;
+import io.millrace.replica.Shard;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The stored state of share groups, at the share coordinator of each partition, which may be another node.
+///
+/// Each promise completes on the loop of the caller's shard. A state that was written is committed in
+/// `__share_group_state`.
+public interface ShareStateStore {
+
+    /// The result of [#read].
+    sealed interface ReadResult {
+
+        record Found(ShareState state) implements ReadResult {}
+
+        /// @param code the coordinator's error; retriable ones as Kafka's clients define them
+        record Refused(Errors code) implements ReadResult {}
+    }
+
+    /// A result of [#summaries].
+    sealed interface SummaryResult {
+
+        /// @param startOffset   [ShareState#UNKNOWN_OFFSET] also if the group has no state
+        /// @param leaderEpoch   see [ShareState#leaderEpoch]
+        /// @param completeCount see [ShareState#completeCount]
+        record Found(long startOffset, int leaderEpoch, int completeCount) implements SummaryResult {}
+
+        record Refused(Errors code) implements SummaryResult {}
+    }
+
+    /// A change of the state by the leader of the partition.
+    ///
+    /// @param epoch         that of the state that the leader has read
+    /// @param completeCount see [ShareState#completeCount]
+    /// @param batches       those that have changed; they replace what was there
+    record Change(int epoch, int leaderEpoch, long startOffset, int completeCount, List<StateBatch> batches) {}
+
+    /// Reads the state for the leader of the partition. From then on, earlier leaders cannot write any more. A group
+    /// without a state gets one with [ShareState#UNKNOWN_OFFSET].
+    Promise<ReadResult> read(Shard caller, SharePartition partition, int leaderEpoch);
+
+    /// Creates a state that begins at `startOffset`, unless there is one.
+    Promise<Errors> create(Shard caller, SharePartition partition, long startOffset);
+
+    /// Writes a change; `NONE` when it is committed. `FENCED_STATE_EPOCH` or `FENCED_LEADER_EPOCH` when the writer must
+    /// read the state again, or has lost the partition.
+    Promise<Errors> write(Shard caller, SharePartition partition, Change change);
+
+    /// Reads the progress of groups, for administrators. Unlike [#read], it fences nobody. Returns a result for each
+    /// partition.
+    Promise<Map<SharePartition, SummaryResult>> summaries(Shard caller, Collection<SharePartition> partitions);
+
+    /// Sets the start offset of a group without members, and forgets the state of all records.
+    Promise<Errors> reset(Shard caller, SharePartition partition, long startOffset);
+
+    /// Deletes the state. Deleting it again does no harm.
+    Promise<Errors> delete(Shard caller, SharePartition partition);
+}
