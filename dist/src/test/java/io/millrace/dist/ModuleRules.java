@@ -264,7 +264,7 @@ final class ModuleRules {
             "io/millrace/rpc/HostResolver",
             "io/millrace/quorum/ratis/Ratis*",
             "io/millrace/quorum/PeerAddressFile",
-            "io/millrace/log/LogDirDependencies",
+            "io/millrace/log/directory/LogDirDependencies",
             "io/millrace/node/NodeServer",
             "io/millrace/node/ClusterJoin",
             "io/millrace/node/StderrLogProvider",

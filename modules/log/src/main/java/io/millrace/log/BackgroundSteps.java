@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /// Runs a task on one log of a directory at a time, in steps: on the file threads of the directory, and on the loop of
 /// the log. If one of these threads has ended, so has the task. Thread-safe.
-final class BackgroundSteps {
+public final class BackgroundSteps {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundSteps.class);
 
@@ -18,21 +18,21 @@ final class BackgroundSteps {
     private final AtomicBoolean isBusy = new AtomicBoolean();
 
     /// @param purpose what the task does to a log, for the log messages: `compacted`
-    BackgroundSteps(LogDirContext logDir, String purpose) {
+    public BackgroundSteps(LogDirContext logDir, String purpose) {
         this.logDir = logDir;
         this.purpose = purpose;
     }
 
     /// Begins a task, unless another one has not ended.
-    boolean tryBegin() {
+    public boolean tryBegin() {
         return isBusy.compareAndSet(false, true);
     }
 
-    void end() {
+    public void end() {
         isBusy.set(false);
     }
 
-    void runOnFileThread(Log log, long delayMs, Runnable step) {
+    public void runOnFileThread(Log log, long delayMs, Runnable step) {
         try {
             logDir.fileIoExecutor().runLater(delayMs, step);
         } catch (RejectedExecutionException e) {
@@ -41,7 +41,7 @@ final class BackgroundSteps {
         }
     }
 
-    void runOnLoop(Log log, Executor loop, Runnable step) {
+    public void runOnLoop(Log log, Executor loop, Runnable step) {
         try {
             loop.execute(step);
         } catch (RejectedExecutionException e) {

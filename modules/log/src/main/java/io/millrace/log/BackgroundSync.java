@@ -2,6 +2,8 @@ package io.millrace.log;
 
 import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.TransientDiskException;
+import io.millrace.log.index.DerivedState;
+import io.millrace.log.producer.ProducerSnapshots;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;

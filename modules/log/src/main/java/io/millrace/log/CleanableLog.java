@@ -1,5 +1,8 @@
 package io.millrace.log;
 
+import io.millrace.log.compaction.CompactionBacklog;
+import io.millrace.log.segment.ClosedSegment;
+import io.millrace.log.segment.Segment;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
 import java.util.List;

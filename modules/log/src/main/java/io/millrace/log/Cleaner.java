@@ -1,7 +1,14 @@
 package io.millrace.log;
 
-import io.millrace.log.CleaningResult.Outcome;
-import io.millrace.log.CleaningResult.Sizes;
+import io.millrace.log.compaction.CleaningPlan;
+import io.millrace.log.compaction.CleaningResult;
+import io.millrace.log.compaction.CleaningResult.Outcome;
+import io.millrace.log.compaction.CleaningResult.Sizes;
+import io.millrace.log.compaction.CleaningRules;
+import io.millrace.log.compaction.MarkerLookahead;
+import io.millrace.log.compaction.OffsetMap;
+import io.millrace.log.compaction.OffsetMapBuilder;
+import io.millrace.log.compaction.SegmentRewriter;
 import io.millrace.logdir.CommitPriority;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.model.record.BatchFilter;
@@ -18,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// then rewrites all segments up to where that map ends, group by group. Each group is swapped in before the
 /// next one begins; see [SegmentReplacement]. Memory use is the key map, one decompressed batch and some
 /// buffers, whatever the size of the log.
-final class Cleaner {
+public final class Cleaner {
 
     /// Approximate bytes that a step reads, and that are written before a sync: small enough that a step hardly
     /// delays a concurrent commit or event loop.
-    static final int STEP_BYTES = CommitPriority.CHUNK_BYTES;
+    public static final int STEP_BYTES = CommitPriority.CHUNK_BYTES;
 
     /// The result of a step: what the caller has to do next.
     sealed interface Step {

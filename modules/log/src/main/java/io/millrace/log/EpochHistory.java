@@ -20,10 +20,10 @@ public final class EpochHistory {
     private final List<Entry> entries = new ArrayList<>();
     private boolean isDirty;
 
-    EpochHistory() {}
+    public EpochHistory() {}
 
     /// Reads the checkpoint file.
-    static EpochHistory read(Disk disk, Path file) throws IOException {
+    public static EpochHistory read(Disk disk, Path file) throws IOException {
         var history = new EpochHistory();
         for (var fields : CheckpointFile.read(disk, file, 2)) {
             long epoch = CheckpointFile.parseNumber(file, fields[0]);
@@ -58,7 +58,7 @@ public final class EpochHistory {
     }
 
     /// The start offset of the first known epoch; `Long.MAX_VALUE` when there is none.
-    long firstOffset() {
+    public long firstOffset() {
         return entries.isEmpty() ? Long.MAX_VALUE : entries.getFirst().startOffset();
     }
 
@@ -68,7 +68,7 @@ public final class EpochHistory {
     }
 
     /// Adds the entries of `later`.
-    void addAll(EpochHistory later) {
+    public void addAll(EpochHistory later) {
         later.entries.forEach(entry -> assign(entry.epoch(), entry.startOffset()));
     }
 
@@ -96,7 +96,7 @@ public final class EpochHistory {
     }
 
     /// Removes the epochs that begin at or after `endOffset`.
-    void truncateFromEnd(long endOffset) {
+    public void truncateFromEnd(long endOffset) {
         if (entries.removeIf(entry -> entry.startOffset() >= endOffset)) isDirty = true;
     }
 

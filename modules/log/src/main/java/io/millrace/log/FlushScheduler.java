@@ -1,6 +1,10 @@
 package io.millrace.log;
 
 import io.millrace.disk.AtomicTextFile;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.index.DerivedState;
+import io.millrace.log.producer.ProducerSnapshot;
+import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.logdir.Durability;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;

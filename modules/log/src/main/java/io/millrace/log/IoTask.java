@@ -3,6 +3,6 @@ package io.millrace.log;
 import java.io.IOException;
 
 /// A piece of work that accesses files, and may fail with an I/O error.
-interface IoTask {
+public interface IoTask {
     void run() throws IOException;
 }

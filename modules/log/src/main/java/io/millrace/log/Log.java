@@ -1,6 +1,10 @@
 package io.millrace.log;
 
 import io.millrace.disk.StallDetector;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.producer.ProducerSnapshots;
+import io.millrace.log.producer.ProducerStateTable;
+import io.millrace.log.segment.DeferredFileDeletion;
 import io.millrace.logdir.GroupCommit;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.logdir.PartitionName;
@@ -50,7 +54,7 @@ public final class Log {
     /// @param recovered the log's components as recovery found them
     /// @param loop      the event loop that the log belongs to
     /// @param onClosed  called once, when the log is closed
-    Log(
+    public Log(
             PartitionDir partitionDir,
             LogConfig config,
             RecoveredLog recovered,
@@ -310,7 +314,7 @@ public final class Log {
     }
 
     /// The part of the log that the scrubber uses.
-    RepairableLog repairableLog() {
+    public RepairableLog repairableLog() {
         return repairableLog;
     }
 
@@ -336,7 +340,7 @@ public final class Log {
         return segments.sizeBytes();
     }
 
-    PartitionName name() {
+    public PartitionName name() {
         return partitionDir.name();
     }
 
@@ -417,7 +421,7 @@ public final class Log {
     }
 
     /// Whether the log is usable, and what its log directory does with it.
-    LogLifecycle lifecycle() {
+    public LogLifecycle lifecycle() {
         return lifecycle;
     }
 

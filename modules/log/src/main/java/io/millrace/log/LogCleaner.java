@@ -1,7 +1,10 @@
 package io.millrace.log;
 
 import io.millrace.log.Cleaner.Step;
-import io.millrace.log.CleaningResult.Outcome;
+import io.millrace.log.compaction.CleaningResult;
+import io.millrace.log.compaction.CleaningResult.Outcome;
+import io.millrace.log.compaction.CompactionBacklog;
+import io.millrace.log.segment.ResumableBatchCursor;
 import io.millrace.logdir.LogDirContext;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
@@ -55,7 +58,7 @@ public final class LogCleaner {
     private volatile long lastRunNs;
     private volatile @Nullable Compaction currentCompaction;
 
-    LogCleaner(LogDirContext logDir, Metrics metrics) {
+    public LogCleaner(LogDirContext logDir, Metrics metrics) {
         this.clock = logDir.clock();
         this.logDir = logDir;
         this.steps = new BackgroundSteps(logDir, "compacted");
@@ -119,13 +122,13 @@ public final class LogCleaner {
     }
 
     /// Deletes unfinished files. Called when the log directory is closed and its threads have ended.
-    void close() {
+    public void close() {
         var compaction = currentCompaction;
         if (compaction != null) compaction.discard();
     }
 
     /// Waits for the current step. Afterwards no step accesses the files of a log that is not usable any more.
-    void awaitStep() {
+    public void awaitStep() {
         synchronized (stepLock) {
             LOG.trace("no step is in progress");
         }
@@ -134,7 +137,7 @@ public final class LogCleaner {
     /// Ends the exclusion of a corrupt log from compaction, because it was deleted or repaired.
     ///
     /// @param dir its partition directory
-    void clearUncleanable(Path dir) {
+    public void clearUncleanable(Path dir) {
         uncleanableLogs.remove(dir);
     }
 

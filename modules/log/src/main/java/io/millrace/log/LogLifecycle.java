@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /// Tracks whether a log is usable, hands it to other threads and back, and closes it. Belongs to the log's loop,
 /// except where noted.
-final class LogLifecycle {
+public final class LogLifecycle {
 
     private final Log log;
     private final LogComponents components;
@@ -86,19 +86,19 @@ final class LogLifecycle {
     }
 
     /// Whether every write and sync so far has succeeded.
-    boolean hasNeverFailed() {
+    public boolean hasNeverFailed() {
         return backgroundSync.hasNeverFailed();
     }
 
     /// Called when this log failed earlier in this process and was opened again: the write-ahead log may still
     /// hold frames of it.
-    void onReopenedAfterFailure() {
+    public void onReopenedAfterFailure() {
         tail.assumeInWal();
     }
 
     /// Detaches the log from its loop, so that another thread can truncate it. The log is unusable for its loop
     /// until [#attachToLoop].
-    void detachFromLoop() throws IOException {
+    public void detachFromLoop() throws IOException {
         log.write();
         segmentReplacement.cancel();
         isDetached = true;
@@ -107,7 +107,7 @@ final class LogLifecycle {
     }
 
     /// Attaches the log to its loop again.
-    void attachToLoop(Executor loop) {
+    public void attachToLoop(Executor loop) {
         tail.attachToLoop(loop);
         if (isHealthyAndOpen()) tail.onFileUsed();
         isDetached = false;
@@ -126,7 +126,7 @@ final class LogLifecycle {
 
     /// Closes the log together with its log directory and the write-ahead log. The log's loop has ended, so
     /// another thread calls this, one per log.
-    synchronized void closeWithLogDir() throws IOException {
+    public synchronized void closeWithLogDir() throws IOException {
         if (isClosed) return;
         try {
             tail.onLoopEnded();
@@ -147,7 +147,7 @@ final class LogLifecycle {
 
     /// Closes the files of a log whose directory is about to be removed. Writes nothing, and does not wait for a
     /// commit.
-    void closeWithoutFlush() {
+    public void closeWithoutFlush() {
         if (isClosed) return;
         isClosed = true;
         backgroundSync.stop(new IOException("the partition was deleted"));
@@ -158,7 +158,7 @@ final class LogLifecycle {
     /// Called when the partition is deleted, before its directory is renamed. Afterwards the write-ahead log
     /// restores nothing of this log, and nothing is written to its directory, which another log may soon use.
     /// Blocks.
-    void onPartitionDeleted() throws IOException {
+    public void onPartitionDeleted() throws IOException {
         backgroundSync.awaitCurrentSync();
         tail.deleteFromWal();
     }

@@ -2,6 +2,19 @@ package io.millrace.log;
 
 import io.millrace.disk.FileSlice;
 import io.millrace.disk.PinnedFile;
+import io.millrace.log.index.AbortedTransaction;
+import io.millrace.log.index.BatchPosition;
+import io.millrace.log.quarantine.Quarantine;
+import io.millrace.log.read.AbortedTransactionLookup;
+import io.millrace.log.read.BatchTimeLookup;
+import io.millrace.log.read.ColdLookup;
+import io.millrace.log.read.LogReadResult;
+import io.millrace.log.read.LogSlice;
+import io.millrace.log.read.PrefetchedRange;
+import io.millrace.log.read.TimeLookup;
+import io.millrace.log.segment.BatchHeaders;
+import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentView;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
@@ -322,7 +335,7 @@ public final class LogReader {
     }
 
     /// Discards all positions, because the log is about to be truncated or closed.
-    void invalidate() {
+    public void invalidate() {
         generation++;
         expectedRead = null;
         prefetchedRanges.releaseIf(_ -> true);

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.segment.Segment;
 import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

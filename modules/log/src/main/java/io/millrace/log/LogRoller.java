@@ -1,5 +1,8 @@
 package io.millrace.log;
 
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.index.OffsetIndex;
+import io.millrace.log.segment.Segment;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,7 @@
 package io.millrace.log;
 
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.segment.DeferredFileDeletion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.disk.OpenFileCache;
 import io.millrace.disk.PinnedFile;
+import io.millrace.log.segment.Segment;
 import io.millrace.logdir.Durability;
 import io.millrace.logdir.GroupCommit;
 import io.millrace.logdir.LogCommitState;

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.producer.ProducerSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

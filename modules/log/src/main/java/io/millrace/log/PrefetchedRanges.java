@@ -1,6 +1,8 @@
 package io.millrace.log;
 
 import io.millrace.disk.PinnedFile;
+import io.millrace.log.read.PrefetchedRange;
+import io.millrace.log.segment.Segment;
 import java.util.ArrayDeque;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,7 @@
 package io.millrace.log;
 
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.segment.Segment;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

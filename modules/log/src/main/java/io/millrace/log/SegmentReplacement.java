@@ -1,5 +1,11 @@
 package io.millrace.log;
 
+import io.millrace.log.compaction.CleaningPlan;
+import io.millrace.log.compaction.CompactionBacklog;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.producer.ProducerStateTable;
+import io.millrace.log.segment.ClosedSegment;
+import io.millrace.log.segment.Segment;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;

@@ -1,6 +1,13 @@
 package io.millrace.log;
 
 import io.millrace.disk.AtomicTextFile;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.producer.ProducerSnapshot;
+import io.millrace.log.producer.ProducerSnapshots;
+import io.millrace.log.producer.ProducerStateTable;
+import io.millrace.log.segment.BatchHeaderReplay;
+import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentReindex;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
 import java.nio.file.Path;

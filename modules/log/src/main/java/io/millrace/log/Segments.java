@@ -1,6 +1,13 @@
 package io.millrace.log;
 
 import io.millrace.disk.Disk;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.producer.ProducerSnapshot;
+import io.millrace.log.read.AbortedTransactionLookup;
+import io.millrace.log.segment.ClosedSegment;
+import io.millrace.log.segment.Segment;
+import io.millrace.log.segment.SegmentSearch;
+import io.millrace.log.segment.SegmentView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -13,14 +20,14 @@ import java.util.List;
 /// 1. Each segment begins where the previous one ends. The last one is the active segment; it always exists.
 /// 2. At most one file is open, that of the active segment. Files of closed segments are open only while they
 ///    are read ([LogReader]).
-final class Segments {
+public final class Segments {
 
     private final List<Segment> all;
     private final ArrayDeque<Segment> removedSegments = new ArrayDeque<>();
     private Segment active;
 
     /// @param all in order, at least one; the last is ready to be appended to
-    Segments(List<Segment> all) {
+    public Segments(List<Segment> all) {
         this.all = all;
         this.active = all.getLast();
     }

@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.log.directory.LogOpenResult;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.io.IOException;

@@ -10,6 +10,7 @@ import io.millrace.disk.DiskFullException;
 import io.millrace.disk.FileIoThreads;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
+import io.millrace.log.directory.LogOpenResult;
 import io.millrace.logdir.LogFileNames;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.DiskFile;
 import io.millrace.disk.ForwardingDisk;
+import io.millrace.log.read.ColdLookup;
+import io.millrace.log.read.LogReadResult;
+import io.millrace.log.read.LogSlice;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

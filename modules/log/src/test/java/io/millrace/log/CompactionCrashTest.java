@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.CrashingDisk;
 import io.millrace.log.CompactionFixture.Form;
+import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.model.OffsetRange;
 import java.io.IOException;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.compaction.CleaningResult;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -24,17 +25,17 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
 /// A compacted log of keys and values, on a [LogFixture]. Tests start its compactions.
-final class CompactionFixture {
+public final class CompactionFixture {
 
     static final LogCleaner.Limits LIMITS = new LogCleaner.Limits(1 << 20, 0.9, Double.MAX_VALUE);
 
-    static final KafkaRecordReader READER = new KafkaRecordReader(1 << 20);
-    static final KafkaBatchFilter FILTER = new KafkaBatchFilter(READER);
+    public static final KafkaRecordReader READER = new KafkaRecordReader(1 << 20);
+    public static final KafkaBatchFilter FILTER = new KafkaBatchFilter(READER);
 
-    final LogFixture rig;
+    public final LogFixture rig;
 
     /// @param settings override the defaults of a compacted topic with small segments
-    CompactionFixture(String... settings) throws IOException {
+    public CompactionFixture(String... settings) throws IOException {
         var all = new ArrayList<>(List.of(
                 "cleanup.policy", "compact",
                 "segment.bytes", "600",
@@ -50,14 +51,14 @@ final class CompactionFixture {
     ///
     /// @param producer -1 for none
     /// @param codec    Kafka's compression type id
-    record Form(long producer, int epoch, int sequence, boolean isTransactional, int codec) {
+    public record Form(long producer, int epoch, int sequence, boolean isTransactional, int codec) {
         static final Form PLAIN = new Form(-1, -1, -1, false, 0);
 
         static Form of(long producer, int sequence) {
             return new Form(producer, 0, sequence, false, 0);
         }
 
-        static Form transactional(long producer, int sequence) {
+        public static Form transactional(long producer, int sequence) {
             return new Form(producer, 0, sequence, true, 0);
         }
 
@@ -67,7 +68,7 @@ final class CompactionFixture {
     }
 
     /// A batch of `key=value` records; `key=` is a tombstone, `=value` has no key.
-    static RecordBatch batch(Form form, long timestampMs, String... records) {
+    public static RecordBatch batch(Form form, long timestampMs, String... records) {
         var buffer = ByteBuffer.allocate(64 << 10);
         try (var builder = MemoryRecords.builder(
                 buffer,
@@ -94,7 +95,7 @@ final class CompactionFixture {
         return text.isEmpty() ? null : text.getBytes(StandardCharsets.UTF_8);
     }
 
-    static RecordBatch marker(long producer, boolean isCommit) {
+    public static RecordBatch marker(long producer, boolean isCommit) {
         var type = isCommit ? ControlRecordType.COMMIT : ControlRecordType.ABORT;
         return new RecordBatch(
                 MemoryRecords.withEndTransactionMarker(0, 1, 1, producer, (short) 0, new EndTransactionMarker(type, 0))
@@ -102,21 +103,21 @@ final class CompactionFixture {
                 0);
     }
 
-    void put(String... records) throws IOException {
+    public void put(String... records) throws IOException {
         put(Form.PLAIN, records);
     }
 
-    void put(Form form, String... records) throws IOException {
+    public void put(Form form, String... records) throws IOException {
         append(batch(form, rig.clock.wallMs(), records));
     }
 
-    void append(RecordBatch batch) throws IOException {
+    public void append(RecordBatch batch) throws IOException {
         rig.log().append(batch, 1);
         rig.log().write();
     }
 
     /// Rolls the active segment unless it is empty, and syncs everything before it.
-    void roll() throws IOException {
+    public void roll() throws IOException {
         var last = rig.disk.list(dir()).stream()
                 .filter(name -> name.endsWith(LogFileNames.LOG_SUFFIX))
                 .reduce((_, next) -> next);
@@ -125,11 +126,11 @@ final class CompactionFixture {
     }
 
     /// Compacts all closed segments. Returns when the compaction has ended.
-    CleaningResult clean() throws IOException {
+    public CleaningResult clean() throws IOException {
         return clean(Long.MAX_VALUE, LIMITS);
     }
 
-    CleaningResult clean(long stableOffset, LogCleaner.Limits limits) throws IOException {
+    public CleaningResult clean(long stableOffset, LogCleaner.Limits limits) throws IOException {
         var done = new AtomicReference<CleaningResult>();
         if (!begin(stableOffset, limits, done)) return CleaningResult.of(CleaningResult.Outcome.NOTHING_TO_DO);
         while (done.get() == null) rig.work.runDelayed();
@@ -143,13 +144,13 @@ final class CompactionFixture {
     }
 
     /// The partition directory.
-    Path dir() {
+    public Path dir() {
         return rig.dir.resolve(LogFixture.TOPIC + "-0");
     }
 
     /// The records of the log as `offset:key=value`, markers as `offset:COMMIT` or `offset:ABORT`, and batches
     /// without records as `offset:-`.
-    List<String> records() throws IOException {
+    public List<String> records() throws IOException {
         return records(rig.log());
     }
 

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.CrashingDisk;
-import io.millrace.log.CleaningResult.Outcome;
 import io.millrace.log.CompactionFixture.Form;
+import io.millrace.log.compaction.CleaningResult;
+import io.millrace.log.compaction.CleaningResult.Outcome;
+import io.millrace.log.producer.ProducerStateTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

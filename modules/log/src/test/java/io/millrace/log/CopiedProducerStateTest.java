@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.CrashingDisk;
-import io.millrace.log.ProducerStateTable.Check;
+import io.millrace.log.producer.ProducerStateTable.Check;
 import io.millrace.model.OffsetRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.MemoryDisk;
+import io.millrace.log.index.AbortedTransaction;
 import io.millrace.model.record.RecordBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -11,6 +11,7 @@ import io.millrace.disk.CrashingDisk;
 import io.millrace.disk.DiskFullException;
 import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
+import io.millrace.log.directory.LogOpenResult;
 import io.millrace.logdir.GroupCommitConfig;
 import io.millrace.logdir.OffsetCheckpoints;
 import java.io.IOException;

@@ -5,6 +5,12 @@ import io.millrace.disk.Disk;
 import io.millrace.disk.ManualFileIoExecutor;
 import io.millrace.disk.MemoryDisk;
 import io.millrace.disk.TestClock;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.directory.LogDirDependencies;
+import io.millrace.log.directory.LogDirLimits;
+import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.directory.NodeIdentity;
 import io.millrace.logdir.GroupCommitConfig;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.metrics.Metrics;
@@ -23,21 +29,21 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Test fixture: a log directory with one log, on an in-memory disk and without threads.
-final class LogFixture {
+public final class LogFixture {
 
-    static final NodeIdentity IDENTITY = new NodeIdentity("test-cluster", 1);
-    static final Uuid TOPIC_ID = new Uuid(11, 12);
-    static final String TOPIC = "orders";
+    public static final NodeIdentity IDENTITY = new NodeIdentity("test-cluster", 1);
+    public static final Uuid TOPIC_ID = new Uuid(11, 12);
+    public static final String TOPIC = "orders";
 
-    final TestClock clock = new TestClock();
-    final MemoryDisk disk = new MemoryDisk(clock);
+    public final TestClock clock = new TestClock();
+    public final MemoryDisk disk = new MemoryDisk(clock);
     /// The disk as the log directory sees it.
-    Disk seenDisk = disk;
+    public Disk seenDisk = disk;
 
-    final Path dir = Path.of("/data");
-    ManualFileIoExecutor work = new ManualFileIoExecutor();
+    public final Path dir = Path.of("/data");
+    public ManualFileIoExecutor work = new ManualFileIoExecutor();
     /// Creates the file executor when the log directory is opened next.
-    Supplier<ManualFileIoExecutor> newWork = ManualFileIoExecutor::new;
+    public Supplier<ManualFileIoExecutor> newWork = ManualFileIoExecutor::new;
 
     LogConfig config;
     GroupCommitConfig limits = GroupCommitConfig.DEFAULT;
@@ -48,12 +54,12 @@ final class LogFixture {
     private @Nullable LogDirectory logDirectory;
     private @Nullable Log log;
 
-    LogFixture(String... settings) {
+    public LogFixture(String... settings) {
         this.config = config(settings);
     }
 
     /// Settings by name. Segments may be smaller than the settings allow to users.
-    static LogConfig config(String... settings) {
+    public static LogConfig config(String... settings) {
         var values = new HashMap<String, String>();
         for (int i = 0; i < settings.length; i += 2) values.put(settings[i], settings[i + 1]);
         var segmentBytes = values.remove("segment.bytes");
@@ -77,7 +83,7 @@ final class LogFixture {
     }
 
     /// Opens the log directory and the log; fails if the log does.
-    Log open() throws IOException {
+    public Log open() throws IOException {
         var opened = tryOpen();
         if (opened instanceof LogOpenResult.Failed(var cause)) throw cause;
         return log();
@@ -106,7 +112,7 @@ final class LogFixture {
     }
 
     /// Opens the log of another partition of the topic.
-    Log openOther(int partition) throws IOException {
+    public Log openOther(int partition) throws IOException {
         var outcome = new AtomicReference<LogOpenResult>();
         logDirectory().openLog(TOPIC_ID, TOPIC, partition, config, Runnable::run, outcome::set);
         return switch (outcome.get()) {
@@ -115,38 +121,39 @@ final class LogFixture {
         };
     }
 
-    Log log() {
+    public Log log() {
         if (log == null) throw new IllegalStateException("not open");
         return log;
     }
 
-    LogDirectory logDirectory() {
+    public LogDirectory logDirectory() {
         if (logDirectory == null) throw new IllegalStateException("not open");
         return logDirectory;
     }
 
-    void close() {
+    public void close() {
         logDirectory().close();
         log = null;
     }
 
     /// Kills the process: everything in its memory is lost.
-    void kill() {
+    public void kill() {
         work.crash();
         disk.killProcess();
         log = null;
         logDirectory = null;
     }
 
-    Path file(long base, String suffix) {
+    public Path file(long base, String suffix) {
         return LogFileNames.of(dir.resolve(TOPIC + "-0"), base, suffix);
     }
 
-    static RecordBatch batch(int records, int valueBytes, long timestampMs) {
+    public static RecordBatch batch(int records, int valueBytes, long timestampMs) {
         return batch(records, valueBytes, timestampMs, -1, (short) -1, -1);
     }
 
-    static RecordBatch batch(int records, int valueBytes, long timestampMs, long producer, int epoch, int sequence) {
+    public static RecordBatch batch(
+            int records, int valueBytes, long timestampMs, long producer, int epoch, int sequence) {
         var builder = new BatchBuilder().producer(producer, (short) epoch, sequence);
         for (int i = 0; i < records; i++) {
             builder.add(LogRecord.of(timestampMs + i, null, ByteBuffer.allocate(valueBytes)));
@@ -154,14 +161,14 @@ final class LogFixture {
         return new RecordBatch(builder.build(), 0);
     }
 
-    static byte[] bytes(RecordBatch batch) {
+    public static byte[] bytes(RecordBatch batch) {
         var bytes = new byte[batch.sizeBytes()];
         batch.bytes().get(bytes);
         return bytes;
     }
 
     /// Everything that can be read from `offset` on, slice by slice.
-    static byte[] readAll(Log log, long offset, long end, int maxBytes) throws IOException {
+    public static byte[] readAll(Log log, long offset, long end, int maxBytes) throws IOException {
         var all = new ByteArrayOutputStream();
         long at = offset;
         while (true) {

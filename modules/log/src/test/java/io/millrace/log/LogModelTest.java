@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.RecordBatch;
 import java.io.ByteArrayOutputStream;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.TransientDiskException;
+import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.directory.StoredPartition;
 import io.millrace.logdir.LogFileNames;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.index.AbortedTransaction;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
@@ -11,9 +12,9 @@ import java.util.TreeMap;
 ///
 /// @param end     one past the last record; the start of the read when there is none
 /// @param aborted the transactions whose records a consumer skips
-record ReadCommittedResult(long end, List<AbortedTransaction> aborted) {
+public record ReadCommittedResult(long end, List<AbortedTransaction> aborted) {
 
-    static ReadCommittedResult of(Log log, long offset, long endOffset, int maxBytes) throws IOException {
+    public static ReadCommittedResult of(Log log, long offset, long endOffset, int maxBytes) throws IOException {
         var slice = log.reader().readStableBlocking(offset, endOffset, maxBytes);
         if (slice.isEmpty()) return new ReadCommittedResult(offset, List.of());
         try {
@@ -25,7 +26,7 @@ record ReadCommittedResult(long end, List<AbortedTransaction> aborted) {
     }
 
     /// All aborted transactions that a consumer of the whole log gets, in the order of their markers.
-    static List<AbortedTransaction> abortedIn(Log log) throws IOException {
+    public static List<AbortedTransaction> abortedIn(Log log) throws IOException {
         var byMarker = new TreeMap<Long, AbortedTransaction>();
         long at = log.startOffset();
         while (true) {
@@ -48,7 +49,7 @@ record ReadCommittedResult(long end, List<AbortedTransaction> aborted) {
     }
 
     /// The ranges of [#aborted], from the first record to the marker, that overlap this read from `offset` on.
-    List<OffsetRange> abortedRanges(long offset) {
+    public List<OffsetRange> abortedRanges(long offset) {
         return overlapping(
                 aborted.stream()
                         .map(one -> new OffsetRange(one.firstOffset(), one.lastOffset() + 1))
@@ -57,7 +58,7 @@ record ReadCommittedResult(long end, List<AbortedTransaction> aborted) {
     }
 
     /// The ranges in `all` that overlap this read from `offset` on.
-    List<OffsetRange> overlapping(List<OffsetRange> all, long offset) {
+    public List<OffsetRange> overlapping(List<OffsetRange> all, long offset) {
         return all.stream()
                 .filter(one -> one.end() > offset && one.first() < end)
                 .toList();

@@ -3,7 +3,9 @@ package io.millrace.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.millrace.log.LogRequest.EarlierRecords;
+import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.directory.LogRequest;
+import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.logdir.PartitionName;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;

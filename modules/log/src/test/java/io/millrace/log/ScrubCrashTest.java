@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.CrashingDisk;
+import io.millrace.log.quarantine.QuarantineFiles;
+import io.millrace.log.scrub.LogScrubber;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;

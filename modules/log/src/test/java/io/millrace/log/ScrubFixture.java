@@ -3,6 +3,7 @@ package io.millrace.log;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.log.scrub.LogScrubber;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;

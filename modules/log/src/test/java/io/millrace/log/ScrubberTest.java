@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.log.LogScrubber.Outcome;
+import io.millrace.log.compaction.CleaningResult;
+import io.millrace.log.scrub.LogScrubber.Outcome;
+import io.millrace.log.scrub.ScrubProgress;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.OffsetRange;
 import java.io.IOException;

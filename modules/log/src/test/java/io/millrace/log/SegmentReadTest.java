@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.FileSlice;
+import io.millrace.log.read.LogReadResult;
 import io.millrace.model.record.TransactionMarker;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;

@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.log.CleaningResult.Outcome;
 import io.millrace.log.CompactionFixture.Form;
+import io.millrace.log.compaction.CleaningResult;
+import io.millrace.log.compaction.CleaningResult.Outcome;
+import io.millrace.log.compaction.CompactionBacklog;
+import io.millrace.log.producer.ProducerStateTable;
+import io.millrace.log.read.TimeLookup;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.RecordBatch;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.TransientDiskException;
+import io.millrace.log.directory.LogOpenResult;
 import io.millrace.logdir.GroupCommitConfig;
 import java.io.IOException;
 import java.util.Random;

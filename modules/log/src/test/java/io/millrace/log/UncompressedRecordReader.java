@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /// Reads offsets and timestamps from uncompressed batches, which is all that lookups need.
-final class UncompressedRecordReader implements RecordReader {
+public final class UncompressedRecordReader implements RecordReader {
 
     @Override
     public void read(RecordBatch batch, Consumer<LogRecord> visitor) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.logdir.LogFileNames;
 import java.io.IOException;
 import java.util.ArrayList;

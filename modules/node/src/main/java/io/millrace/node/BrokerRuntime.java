@@ -10,7 +10,7 @@ import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.coordinator.group.GroupCoordinatorConfig;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
-import io.millrace.log.StoredPartition;
+import io.millrace.log.directory.StoredPartition;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.PartitionId;
 import io.millrace.model.access.AccessRules;

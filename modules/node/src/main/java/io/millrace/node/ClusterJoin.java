@@ -1,7 +1,7 @@
 package io.millrace.node;
 
 import io.millrace.config.HostPort;
-import io.millrace.log.NodeIdentity;
+import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;

@@ -1,7 +1,7 @@
 package io.millrace.node;
 
-import io.millrace.log.LogDirectories;
-import io.millrace.log.LogDirectory;
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.directory.LogDirectory;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.LogDirStatus;

@@ -1,8 +1,8 @@
 package io.millrace.node;
 
 import io.millrace.disk.LocalDisk;
-import io.millrace.log.LogDirectory;
-import io.millrace.log.NodeIdentity;
+import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.NodeIdentity;
 import io.millrace.model.Clock;
 import io.millrace.quorum.PeerAddressFile;
 import io.millrace.rpc.ClusterKey;

@@ -1,8 +1,8 @@
 package io.millrace.node;
 
-import io.millrace.log.LogDirectories;
-import io.millrace.log.LogDirectory;
-import io.millrace.log.StoredPartition;
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.StoredPartition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.millrace.node;
 
-import io.millrace.log.LogDirectories;
+import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
 import io.millrace.model.Clock;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.HostPort;
 import io.millrace.disk.LocalDisk;
-import io.millrace.log.NodeIdentity;
+import io.millrace.log.directory.NodeIdentity;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.EventLoopGroup;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.LocalDisk;
-import io.millrace.log.NodeIdentity;
+import io.millrace.log.directory.NodeIdentity;
 import io.millrace.node.NodeCredentials.Origin;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;

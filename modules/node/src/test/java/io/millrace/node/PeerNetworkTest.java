@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.log.NodeIdentity;
+import io.millrace.log.directory.NodeIdentity;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.NetLimits;

@@ -16,7 +16,7 @@ class StderrLoggerTest {
 
     @Test
     void aLineHasTimeLevelAndLogger() {
-        var logger = new StderrLogger("io.millrace.log.LogDirectory", LoggerLevels.Level.INFO);
+        var logger = new StderrLogger("io.millrace.log.directory.LogDirectory", LoggerLevels.Level.INFO);
         assertEquals(
                 "2026-11-21 10:16:08.029 INFO  LogDirectory: opened" + System.lineSeparator(),
                 logger.format(NOW, Level.INFO, "opened", null));

@@ -1,9 +1,9 @@
 package io.millrace.replica;
 
-import io.millrace.log.CleaningResult.Outcome;
-import io.millrace.log.CompactionBacklog;
 import io.millrace.log.LogCleaner;
-import io.millrace.log.LogDirectory;
+import io.millrace.log.compaction.CleaningResult.Outcome;
+import io.millrace.log.compaction.CompactionBacklog;
+import io.millrace.log.directory.LogDirectory;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import java.util.HashSet;

@@ -2,12 +2,12 @@ package io.millrace.replica;
 
 import io.millrace.config.ServerSettings;
 import io.millrace.disk.TransientDiskException;
-import io.millrace.log.ColdLookup;
 import io.millrace.log.Log;
-import io.millrace.log.LogConfig;
-import io.millrace.log.LogDirectory;
-import io.millrace.log.LogOpenResult;
-import io.millrace.log.LogRequest;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.directory.LogRequest;
+import io.millrace.log.read.ColdLookup;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;

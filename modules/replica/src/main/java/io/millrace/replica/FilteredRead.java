@@ -1,7 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.disk.FileSlice;
-import io.millrace.log.LogSlice;
+import io.millrace.log.read.LogSlice;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.BatchDecompressor.RecordsTooLarge;
 import io.millrace.model.record.RecordBatch;

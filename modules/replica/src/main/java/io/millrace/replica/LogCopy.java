@@ -1,8 +1,8 @@
 package io.millrace.replica;
 
-import io.millrace.log.ColdLookup;
 import io.millrace.log.Log;
-import io.millrace.log.LogReadResult;
+import io.millrace.log.read.ColdLookup;
+import io.millrace.log.read.LogReadResult;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;

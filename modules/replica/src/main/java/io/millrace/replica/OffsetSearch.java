@@ -1,10 +1,10 @@
 package io.millrace.replica;
 
-import io.millrace.log.BatchTimeLookup;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.EpochHistory;
 import io.millrace.log.Log;
-import io.millrace.log.TimeLookup;
+import io.millrace.log.read.BatchTimeLookup;
+import io.millrace.log.read.TimeLookup;
 import io.millrace.model.record.RecordReader;
 
 /// Finds offsets of a partition by time and by leader epoch. Look-ups by time block: run them on a file thread.

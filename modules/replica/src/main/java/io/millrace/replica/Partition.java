@@ -2,7 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.Log;
-import io.millrace.log.ProducerView;
+import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;

@@ -1,7 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.log.Log;
-import io.millrace.log.ProducerStateTable;
+import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;

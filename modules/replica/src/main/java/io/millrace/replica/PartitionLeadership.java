@@ -1,6 +1,6 @@
 package io.millrace.replica;
 
-import io.millrace.log.LogRequest.EarlierRecords;
+import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;

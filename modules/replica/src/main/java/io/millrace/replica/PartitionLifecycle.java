@@ -2,11 +2,11 @@ package io.millrace.replica;
 
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.Log;
-import io.millrace.log.LogDirectories;
-import io.millrace.log.LogDirectory;
-import io.millrace.log.LogOpenResult;
-import io.millrace.log.LogRequest;
-import io.millrace.log.OfflineLogDirException;
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.directory.LogRequest;
+import io.millrace.log.directory.OfflineLogDirException;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;

@@ -1,10 +1,10 @@
 package io.millrace.replica;
 
-import io.millrace.log.CleaningResult.Outcome;
-import io.millrace.log.CompactionBacklog;
 import io.millrace.log.Log;
 import io.millrace.log.LogCleaner;
-import io.millrace.log.LogScrubber;
+import io.millrace.log.compaction.CleaningResult.Outcome;
+import io.millrace.log.compaction.CompactionBacklog;
+import io.millrace.log.scrub.LogScrubber;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import java.io.IOException;

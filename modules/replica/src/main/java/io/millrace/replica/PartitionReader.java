@@ -1,12 +1,12 @@
 package io.millrace.replica;
 
 import io.millrace.disk.TransientDiskException;
-import io.millrace.log.AbortedTransaction;
-import io.millrace.log.ColdLookup;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.Log;
-import io.millrace.log.LogReadResult;
-import io.millrace.log.LogSlice;
+import io.millrace.log.index.AbortedTransaction;
+import io.millrace.log.read.ColdLookup;
+import io.millrace.log.read.LogReadResult;
+import io.millrace.log.read.LogSlice;
 import io.millrace.model.filter.HeaderFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;

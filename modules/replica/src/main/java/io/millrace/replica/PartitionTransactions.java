@@ -1,8 +1,8 @@
 package io.millrace.replica;
 
 import io.millrace.log.Log;
-import io.millrace.log.ProducerStateTable;
-import io.millrace.log.ProducerView;
+import io.millrace.log.producer.ProducerStateTable;
+import io.millrace.log.producer.ProducerView;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.TransactionMarker;

@@ -1,9 +1,9 @@
 package io.millrace.replica;
 
-import io.millrace.log.AbortedTransaction;
-import io.millrace.log.ColdLookup;
 import io.millrace.log.EpochEnd;
-import io.millrace.log.LogSlice;
+import io.millrace.log.index.AbortedTransaction;
+import io.millrace.log.read.ColdLookup;
+import io.millrace.log.read.LogSlice;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,8 +1,8 @@
 package io.millrace.replica;
 
-import io.millrace.log.LogDirectory;
-import io.millrace.log.LogScrubber;
-import io.millrace.log.LogScrubber.Outcome;
+import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.scrub.LogScrubber;
+import io.millrace.log.scrub.LogScrubber.Outcome;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import java.util.ArrayDeque;

@@ -1,7 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.config.ConfigValues;
-import io.millrace.log.LogDirectories;
+import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;

@@ -1,7 +1,7 @@
 package io.millrace.replica;
 
-import io.millrace.log.ColdLookup;
 import io.millrace.log.Log;
+import io.millrace.log.read.ColdLookup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.Clock;

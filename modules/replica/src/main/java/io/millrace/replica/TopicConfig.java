@@ -2,7 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.TopicSettings;
-import io.millrace.log.LogConfig;
+import io.millrace.log.config.LogConfig;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

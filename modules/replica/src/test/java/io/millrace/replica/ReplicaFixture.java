@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.millrace.config.ConfigValues;
-import io.millrace.log.LogDirDependencies;
-import io.millrace.log.LogDirLimits;
-import io.millrace.log.LogDirectories;
-import io.millrace.log.NodeIdentity;
+import io.millrace.log.directory.LogDirDependencies;
+import io.millrace.log.directory.LogDirLimits;
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;

@@ -1,6 +1,6 @@
 package io.millrace.request;
 
-import io.millrace.log.ColdLookup;
+import io.millrace.log.read.ColdLookup;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import java.util.Optional;

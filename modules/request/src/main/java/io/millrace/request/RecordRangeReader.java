@@ -1,8 +1,8 @@
 package io.millrace.request;
 
 import io.millrace.disk.FileSlice;
-import io.millrace.log.ColdLookup;
-import io.millrace.log.LogSlice;
+import io.millrace.log.read.ColdLookup;
+import io.millrace.log.read.LogSlice;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchParser;

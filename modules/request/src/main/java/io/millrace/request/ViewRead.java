@@ -1,6 +1,6 @@
 package io.millrace.request;
 
-import io.millrace.log.LogSlice;
+import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
 import io.millrace.replica.FilteredRead;
 import io.millrace.replica.Partition;

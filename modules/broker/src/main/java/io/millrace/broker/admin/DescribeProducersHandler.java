@@ -1,6 +1,6 @@
 package io.millrace.broker.admin;
 
-import io.millrace.log.ProducerView;
+import io.millrace.log.producer.ProducerView;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
 import io.millrace.request.ApiHandler;

@@ -132,7 +132,7 @@ final class FetchResponseBuilder {
     }
 
     private static @Nullable List<AbortedTransaction> abortedTransactions(
-            @Nullable List<io.millrace.log.AbortedTransaction> transactions) {
+            @Nullable List<io.millrace.log.index.AbortedTransaction> transactions) {
         if (transactions == null) return null;
         return transactions.stream()
                 .map(transaction -> new AbortedTransaction()

@@ -1,6 +1,6 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.log.TimeLookup;
+import io.millrace.log.read.TimeLookup;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordReader;
 import io.millrace.replica.Partition;

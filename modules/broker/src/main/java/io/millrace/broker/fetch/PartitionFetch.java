@@ -2,7 +2,7 @@ package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
-import io.millrace.log.ColdLookup;
+import io.millrace.log.read.ColdLookup;
 import io.millrace.model.Promise;
 import io.millrace.replica.FilteredRead;
 import io.millrace.replica.Partition;

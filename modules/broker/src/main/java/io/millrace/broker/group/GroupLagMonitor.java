@@ -1,7 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.broker.group.PartitionLag.Measurement;
-import io.millrace.log.BatchTimeLookup;
+import io.millrace.log.read.BatchTimeLookup;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;

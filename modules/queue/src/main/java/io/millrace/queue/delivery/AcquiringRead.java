@@ -4,7 +4,7 @@ import io.millrace.coordinator.delivery.Acquisition;
 import io.millrace.coordinator.delivery.BatchSelection;
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.delivery.OrderedRecords;
-import io.millrace.log.LogSlice;
+import io.millrace.log.read.LogSlice;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordBatch;

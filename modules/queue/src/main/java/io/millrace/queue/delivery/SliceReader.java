@@ -1,7 +1,7 @@
 package io.millrace.queue.delivery;
 
-import io.millrace.log.ColdLookup;
-import io.millrace.log.LogSlice;
+import io.millrace.log.read.ColdLookup;
+import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;

@@ -3,7 +3,7 @@ package io.millrace.queue.delivery;
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
-import io.millrace.log.TimeLookup;
+import io.millrace.log.read.TimeLookup;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordReader;
 import io.millrace.queue.sharestate.ShareStateStore.ReadResult;

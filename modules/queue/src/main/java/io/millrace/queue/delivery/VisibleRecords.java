@@ -1,6 +1,6 @@
 package io.millrace.queue.delivery;
 
-import io.millrace.log.LogSlice;
+import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.RecordBatch;

@@ -1,8 +1,8 @@
 package io.millrace.request.coordinator;
 
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
-import io.millrace.log.ColdLookup;
-import io.millrace.log.LogSlice;
+import io.millrace.log.read.ColdLookup;
+import io.millrace.log.read.LogSlice;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;

@@ -1,16 +1,16 @@
 package io.millrace.sim.scenario;
 
-import io.millrace.log.CleaningResult;
-import io.millrace.log.CleaningResult.Outcome;
-import io.millrace.log.CompactionConfig;
 import io.millrace.log.Log;
 import io.millrace.log.LogCleaner;
-import io.millrace.log.LogConfig;
-import io.millrace.log.LogDirDependencies;
-import io.millrace.log.LogDirLimits;
-import io.millrace.log.LogDirectory;
-import io.millrace.log.LogOpenResult;
-import io.millrace.log.NodeIdentity;
+import io.millrace.log.compaction.CleaningResult;
+import io.millrace.log.compaction.CleaningResult.Outcome;
+import io.millrace.log.config.CompactionConfig;
+import io.millrace.log.config.LogConfig;
+import io.millrace.log.directory.LogDirDependencies;
+import io.millrace.log.directory.LogDirLimits;
+import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.directory.NodeIdentity;
 import io.millrace.logdir.Durability;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.model.record.RecordBatch;

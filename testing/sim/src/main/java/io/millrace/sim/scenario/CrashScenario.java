@@ -1,12 +1,12 @@
 package io.millrace.sim.scenario;
 
 import io.millrace.log.Log;
-import io.millrace.log.LogDirDependencies;
-import io.millrace.log.LogDirLimits;
-import io.millrace.log.LogDirectory;
-import io.millrace.log.LogOpenResult;
-import io.millrace.log.NodeIdentity;
-import io.millrace.log.StoredPartition;
+import io.millrace.log.directory.LogDirDependencies;
+import io.millrace.log.directory.LogDirLimits;
+import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.LogOpenResult;
+import io.millrace.log.directory.NodeIdentity;
+import io.millrace.log.directory.StoredPartition;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.SimClock;

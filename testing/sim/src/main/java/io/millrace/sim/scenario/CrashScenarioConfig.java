@@ -1,7 +1,7 @@
 package io.millrace.sim.scenario;
 
-import io.millrace.log.CompactionConfig;
-import io.millrace.log.LogConfig;
+import io.millrace.log.config.CompactionConfig;
+import io.millrace.log.config.LogConfig;
 import io.millrace.logdir.Durability;
 import io.millrace.logdir.GroupCommitConfig;
 import java.util.random.RandomGenerator;

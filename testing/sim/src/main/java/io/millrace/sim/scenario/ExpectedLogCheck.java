@@ -1,7 +1,7 @@
 package io.millrace.sim.scenario;
 
 import io.millrace.log.Log;
-import io.millrace.log.ProducerStateTable;
+import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.logdir.Durability;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.RecordBatch;

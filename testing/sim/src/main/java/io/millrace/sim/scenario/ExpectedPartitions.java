@@ -1,6 +1,6 @@
 package io.millrace.sim.scenario;
 
-import io.millrace.log.StoredPartition;
+import io.millrace.log.directory.StoredPartition;
 import io.millrace.logdir.Durability;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.SimDisk;

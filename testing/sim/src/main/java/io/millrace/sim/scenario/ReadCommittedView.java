@@ -1,7 +1,7 @@
 package io.millrace.sim.scenario;
 
-import io.millrace.log.AbortedTransaction;
 import io.millrace.log.Log;
+import io.millrace.log.index.AbortedTransaction;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;

@@ -1,11 +1,11 @@
 package io.millrace.sim.scenario;
 
 import io.millrace.config.ConfigValues;
-import io.millrace.log.LogDirDependencies;
-import io.millrace.log.LogDirLimits;
-import io.millrace.log.LogDirectories;
-import io.millrace.log.LogDirectory;
-import io.millrace.log.NodeIdentity;
+import io.millrace.log.directory.LogDirDependencies;
+import io.millrace.log.directory.LogDirLimits;
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.directory.LogDirectory;
+import io.millrace.log.directory.NodeIdentity;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;

@@ -76,14 +76,14 @@ class ClusterMutationTest {
                 new Mutation(
                         "remember only one batch of each producer",
                         "P2 P3",
-                        "log.ProducerState",
+                        "log.producer.ProducerState",
                         "slot",
                         new SetParameter(0, 1),
                         1),
                 new Mutation(
                         "lose the producer state on restart",
                         "P2 P3",
-                        "log.LogRecovery",
+                        "log.recovery.LogRecovery",
                         "scanSegment",
                         new RemoveCall("onAppended"),
                         8),
@@ -153,7 +153,7 @@ class ClusterMutationTest {
                 new Mutation(
                         "start with the log directory of another node",
                         "M6",
-                        "log.NodeIdentity",
+                        "log.directory.NodeIdentity",
                         "equals",
                         new ReturnValue(true),
                         21),
@@ -202,19 +202,24 @@ class ClusterMutationTest {
                 new Mutation(
                         "return records of open transactions",
                         "T2",
-                        "log.UnstableTransactions",
+                        "log.producer.UnstableTransactions",
                         "firstUnstable",
                         new ReturnValue(Long.MAX_VALUE),
                         1),
                 new Mutation(
                         "treat a transaction as ended before its marker is committed",
                         "T2",
-                        "log.UnstableTransactions",
+                        "log.producer.UnstableTransactions",
                         "firstUnstable",
                         new CallInstead("firstOpen"),
                         1),
                 new Mutation(
-                        "lose the aborted transactions", "T2 P4", "log.TransactionIndex", "add", new EmptyBody(), 1),
+                        "lose the aborted transactions",
+                        "T2 P4",
+                        "log.index.TransactionIndex",
+                        "add",
+                        new EmptyBody(),
+                        1),
                 new Mutation(
                         "keep the epoch when a new producer takes over the transactional id",
                         "T4 P3",
@@ -246,7 +251,7 @@ class ClusterMutationTest {
                 new Mutation(
                         "start transactions without the coordinator",
                         "T5 P3",
-                        "log.ProducerStateTable",
+                        "log.producer.ProducerStateTable",
                         "isInTransaction",
                         new ReturnValue(true),
                         216),

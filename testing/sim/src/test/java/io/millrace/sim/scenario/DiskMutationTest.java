@@ -17,14 +17,14 @@ class DiskMutationTest {
                 new Mutation(
                         "do not report the replicas of a missing disk",
                         "L3 L4",
-                        "log.LogDirectories",
+                        "log.directory.LogDirectories",
                         "isGone",
                         new ReturnValue(false),
                         1),
                 new Mutation(
                         "do not record in which directory a partition is",
                         "R2 R9 L3 L4 M5",
-                        "log.PartitionCopies",
+                        "log.directory.PartitionCopies",
                         "assign",
                         new EmptyBody(),
                         1),

@@ -1,0 +1,184 @@
+package io.millrace.log.compaction;
+
+import io.millrace.model.record.BatchFilter;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.model.record.RecordReader;
+import io.millrace.model.record.RecordReader.MalformedRecords;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which records and batches compaction keeps, by Kafka's rules. It keeps more empty batches than
+/// Kafka does.
+///
+/// - A record is kept if no later record has its key. A record without a key is removed.
+/// - A tombstone (a record without a value) is kept like any other until the delete horizon has passed, which
+///   its batch gets when it is first compacted.
+/// - Records of aborted transactions are removed. A transaction's marker is kept as long as any batch of the
+///   transaction existed when this compaction began. After that it gets a delete horizon, and is removed once
+///   that has passed.
+/// - A batch without records is removed, unless a known producer may still retry it or it ends a segment. Then
+///   the empty batch is kept, to preserve sequence numbers and offsets. Kafka keeps only the last batch of each
+///   producer; a replica that has copied only that one rejects retries of the earlier ones.
+/// - The last batch of a leader epoch is also kept. Kafka removes it. Then a replica that copies the log would
+///   take the epoch to be longer than it was, and could mistake uncommitted records that another replica wrote
+///   under that epoch for its own.
+/// - Batches at or after `cleanedEnd` are not changed.
+///
+/// Batches must be passed in order, from the start of the log.
+public final class CleaningRules {
+
+    /// What compaction does with a batch.
+    sealed interface Verdict {
+
+        /// Keep the batch unchanged.
+        record Unchanged() implements Verdict {}
+
+        /// Keep the batch without its records.
+        record Emptied() implements Verdict {}
+
+        /// Keep only some of its records.
+        ///
+        /// @param kept            the records to keep, by their index in the batch
+        /// @param deleteHorizonMs see [BatchFilter#filter]
+        record Filtered(BitSet kept, long deleteHorizonMs) implements Verdict {}
+
+        /// Remove the batch.
+        record Dropped() implements Verdict {}
+    }
+
+    private static final Verdict UNCHANGED = new Verdict.Unchanged();
+    private static final Verdict EMPTIED = new Verdict.Emptied();
+    private static final Verdict DROPPED = new Verdict.Dropped();
+
+    private final CleaningPlan plan;
+    private final OffsetMap offsetMap;
+    private final long cleanedEnd;
+    private final long nowMs;
+    private final RecordReader reader;
+
+    /// Producers with a transaction whose marker has not been reached yet.
+    private final Set<Long> openTransactions = new HashSet<>();
+
+    private long keylessRecords;
+
+    /// @param offsetMap the last offset before `cleanedEnd` of every key in the part that was not compacted
+    ///                  before
+    /// @param nowMs     the date of the `UptimeClock`, by which delete horizons expire
+    public CleaningRules(CleaningPlan plan, OffsetMap offsetMap, long cleanedEnd, long nowMs, RecordReader reader) {
+        this.plan = plan;
+        this.offsetMap = offsetMap;
+        this.cleanedEnd = cleanedEnd;
+        this.nowMs = nowMs;
+        this.reader = reader;
+    }
+
+    /// Decides what to do with `batch`, which is a marker or has its records available.
+    ///
+    /// @param outcome     how its transaction ended; ignored for a batch outside of transactions
+    /// @param endsSegment whether it is the last batch of a group that becomes one segment
+    Verdict decide(RecordBatch batch, MarkerLookahead.Outcome outcome, boolean endsSegment) throws MalformedRecords {
+        if (!isCleanable(batch)) return UNCHANGED;
+        if (batch.isControl()) return decideMarker(batch, endsSegment);
+        if (batch.isTransactional()) {
+            openTransactions.add(batch.producerId());
+            if (outcome == MarkerLookahead.Outcome.UNKNOWN) return UNCHANGED;
+        }
+        if (batch.recordCount() == 0) return mustKeepBatch(batch, endsSegment) ? UNCHANGED : DROPPED;
+        if (batch.isTransactional() && outcome == MarkerLookahead.Outcome.ABORTED)
+            return emptiedOrDropped(batch, endsSegment);
+        return decideRecords(batch, endsSegment);
+    }
+
+    /// Whether compaction may change the batch.
+    boolean isCleanable(RecordBatch batch) {
+        return batch.baseOffset() < cleanedEnd;
+    }
+
+    private Verdict decideMarker(RecordBatch batch, boolean endsSegment) throws MalformedRecords {
+        var type = MarkerLookahead.typeOf(batch, reader);
+        if (type == null) return mustKeepBatch(batch, endsSegment) ? UNCHANGED : DROPPED;
+        if (type == MarkerLookahead.ControlRecordType.OTHER || openTransactions.remove(batch.producerId()))
+            return UNCHANGED;
+        if (batch.hasDeleteHorizon()) {
+            return nowMs >= batch.deleteHorizonMs() ? emptiedOrDropped(batch, endsSegment) : UNCHANGED;
+        }
+        var kept = new BitSet();
+        kept.set(0);
+        return new Verdict.Filtered(kept, newDeleteHorizonMs());
+    }
+
+    private Verdict decideRecords(RecordBatch batch, boolean endsSegment) throws MalformedRecords {
+        var selection = new RecordSelection(batch);
+        reader.read(batch, selection);
+        boolean needsHorizon = selection.hasTombstone && !batch.hasDeleteHorizon();
+        if (selection.kept.isEmpty()) return emptiedOrDropped(batch, endsSegment);
+        if (selection.kept.cardinality() == selection.recordCount && !needsHorizon) return UNCHANGED;
+        if (needsHorizon) return new Verdict.Filtered(selection.kept, newDeleteHorizonMs());
+        return new Verdict.Filtered(
+                selection.kept, batch.hasDeleteHorizon() ? batch.deleteHorizonMs() : BatchFilter.NO_DELETE_HORIZON);
+    }
+
+    /// Selects the records of one batch that are kept.
+    private final class RecordSelection implements Consumer<LogRecord> {
+        private final boolean keepsTombstones;
+        private final BitSet kept = new BitSet();
+        private int recordCount;
+        private boolean hasTombstone;
+
+        RecordSelection(RecordBatch batch) {
+            this.keepsTombstones = !batch.hasDeleteHorizon() || nowMs < batch.deleteHorizonMs();
+        }
+
+        @Override
+        public void accept(LogRecord record) {
+            int index = recordCount++;
+            if (!isKept(record)) return;
+            kept.set(index);
+            hasTombstone |= record.value() == null;
+        }
+
+        private boolean isKept(LogRecord record) {
+            if (record.offset() >= cleanedEnd) return true;
+            var key = record.key();
+            if (key == null) {
+                keylessRecords++;
+                return false;
+            }
+            return record.offset() >= offsetMap.lastOffset(key) && (record.value() != null || keepsTombstones);
+        }
+    }
+
+    private Verdict emptiedOrDropped(RecordBatch batch, boolean endsSegment) {
+        return mustKeepBatch(batch, endsSegment) ? EMPTIED : DROPPED;
+    }
+
+    private boolean mustKeepBatch(RecordBatch batch, boolean endsSegment) {
+        return endsSegment
+                || plan.epochStartOffsets().contains(batch.endOffset())
+                || mayBeRetried(batch, plan.retriableBatches().get(batch.producerId()));
+    }
+
+    /// A producer's last data batch preserves its sequence number. If there is none of its current epoch, its
+    /// marker preserves the epoch. Batches of completed transactions are never retried, so of those only the
+    /// last one is needed.
+    private static boolean mayBeRetried(RecordBatch batch, CleaningPlan.@Nullable RetriableBatches retriable) {
+        if (retriable == null) return false;
+        long from = batch.isTransactional() ? retriable.newestLastOffset() : retriable.oldestLastOffset();
+        if (from >= 0) return !batch.isControl() && batch.lastOffset() >= from;
+        return batch.isControl() && batch.producerEpoch() == retriable.producerEpoch();
+    }
+
+    private long newDeleteHorizonMs() {
+        long horizonMs = nowMs + plan.config().compaction().deleteRetentionMs();
+        return horizonMs < nowMs ? Long.MAX_VALUE : horizonMs;
+    }
+
+    /// Number of records removed because they had no key.
+    public long keylessRecords() {
+        return keylessRecords;
+    }
+}

@@ -1,0 +1,253 @@
+package io.millrace.log.directory;
+
+import io.millrace.disk.TransientDiskException;
+import io.millrace.log.IoTask;
+import io.millrace.log.Log;
+import io.millrace.log.directory.LogRegistry.Claim;
+import io.millrace.log.directory.LogRequest.EarlierRecords;
+import io.millrace.log.recovery.LogRecovery;
+import io.millrace.logdir.GroupCommit;
+import io.millrace.logdir.LogDirContext;
+import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.PartitionDir;
+import io.millrace.logdir.PartitionMetadataFile;
+import io.millrace.logdir.PartitionName;
+import io.millrace.logdir.PostponedReplay;
+import io.millrace.logdir.WalPartition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Opens the logs of one log directory on its file threads, and keeps track of the open ones. Any thread.
+final class LogOpener {
+
+    /// Suffix of a partition directory left behind by an earlier topic of the same name.
+    private static final String STRAY_SUFFIX = "-stray";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LogOpener.class);
+
+    private final LogDirContext logDir;
+    private final GroupCommit groupCommit;
+    private final LogRegistry registry;
+    private final boolean isPageCacheSuspect;
+
+    /// Logs that were closed after a failure and not reopened.
+    private final Set<PartitionName> failedLogs = ConcurrentHashMap.newKeySet();
+
+    /// Logs that this process has opened, and so recovered.
+    private final Set<PartitionName> openedLogs = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isClosed;
+
+    /// @param registry           which partition directories are in use
+    /// @param isPageCacheSuspect see [RebootDetector#isPageCacheSuspect]
+    LogOpener(LogDirContext logDir, GroupCommit groupCommit, LogRegistry registry, boolean isPageCacheSuspect) {
+        this.logDir = logDir;
+        this.groupCommit = groupCommit;
+        this.registry = registry;
+        this.isPageCacheSuspect = isPageCacheSuspect;
+    }
+
+    /// See [LogDirectory#openLog].
+    void open(LogRequest request, IoTask beforeOpening, Consumer<LogOpenResult> whenDone) {
+        var name = request.name();
+        var loop = request.loop();
+        Consumer<LogOpenResult> onDone = opened -> runOnLoop(loop, () -> whenDone.accept(opened));
+        boolean isFirst = registry.claim(name, request.topicId(), claim -> {
+            try {
+                Runnable opening = () -> onDone.accept(openClaimed(claim, request, beforeOpening));
+                logDir.fileIoExecutor().run(() -> submitOpen(name, opening));
+            } catch (RejectedExecutionException e) {
+                registry.release(name, claim);
+                onDone.accept(new LogOpenResult.Failed(
+                        new IOException("the log directory is closed, or its task queue is full", e)));
+            }
+        });
+        if (!isFirst) onDone.accept(new LogOpenResult.Failed(new IOException("log " + name + " is open already")));
+    }
+
+    /// Runs a callback on the loop of a log. On shutdown the loops end before the log directory closes; a
+    /// callback for an ended loop is dropped.
+    static void runOnLoop(Executor loop, Runnable callback) {
+        try {
+            loop.execute(callback);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("a log was opened or truncated, but its event loop has ended", e);
+        }
+    }
+
+    /// Creating a log mostly waits for the disk, so many are created concurrently.
+    private void submitOpen(PartitionName name, Runnable opening) {
+        if (logDir.health().failure() != null
+                || logDir.disk().isDirectory(logDir.path().resolve(name.directoryName()))) {
+            opening.run();
+            return;
+        }
+        try {
+            logDir.fileIoExecutor().runBlocking(opening);
+        } catch (RejectedExecutionException e) {
+            LOG.debug(
+                    "log {} is created on this thread: the log directory is being closed, or its task queue is full",
+                    name,
+                    e);
+            opening.run();
+        }
+    }
+
+    private LogOpenResult openClaimed(Claim claim, LogRequest request, IoTask beforeOpening) {
+        var name = request.name();
+        if (isClosed) {
+            registry.release(name, claim);
+            return new LogOpenResult.Failed(new IOException("the log directory is closed"));
+        }
+        // what a failed disk returns may differ from what was acknowledged
+        var diskFailure = logDir.health().failure();
+        if (diskFailure != null) {
+            registry.release(name, claim);
+            return new LogOpenResult.Failed(new OfflineLogDirException(
+                    "the disk of %s has failed: %s. Repair it, then restart the node."
+                            .formatted(logDir.path(), diskFailure.getMessage()),
+                    diskFailure));
+        }
+        try {
+            beforeOpening.run();
+            var log = openOrCreate(request, closed -> onLogClosed(closed, name, claim));
+            if (failedLogs.contains(name)) log.lifecycle().onReopenedAfterFailure();
+            if (claim.complete(log)) {
+                failedLogs.remove(name);
+                openedLogs.add(name);
+                return new LogOpenResult.Ready(log);
+            }
+            log.lifecycle().closeWithoutFlush();
+            return new LogOpenResult.Failed(new IOException(
+                    "log " + name + " was deleted, or its log directory closed, while it was being opened"));
+        } catch (TransientDiskException e) {
+            registry.release(name, claim);
+            LOG.debug("log {} cannot be opened now", name, e);
+            logDir.diskSpace().onTransientFailure(e);
+            return new LogOpenResult.Failed(e);
+        } catch (IOException e) {
+            registry.release(name, claim);
+            LOG.error("log {} could not be opened", name, e);
+            return new LogOpenResult.Failed(e);
+        } catch (RuntimeException e) {
+            registry.release(name, claim);
+            LOG.error("opening log {} failed unexpectedly", name, e);
+            return new LogOpenResult.Failed(new IOException("opening log " + name + " failed unexpectedly", e));
+        }
+    }
+
+    /// Whether the log was opened by this process, even if it was closed or failed since.
+    boolean wasOpened(PartitionName name) {
+        return openedLogs.contains(name);
+    }
+
+    /// Ensures that no record of a partition is replayed from the write-ahead log. It is being deleted, and its log is
+    /// not open: it may have failed earlier. Blocks.
+    void deleteFromWal(WalPartition partition) throws IOException {
+        groupCommit.onUnopenedDeleted(partition);
+    }
+
+    /// The partition was deleted: its failure does not matter any more.
+    void onPartitionDeleted(PartitionName name) {
+        failedLogs.remove(name);
+    }
+
+    /// A deleted log keeps its claim until its directory has been renamed.
+    private void onLogClosed(Log log, PartitionName name, Claim claim) {
+        if (!log.lifecycle().hasNeverFailed() && !claim.isDeleted()) failedLogs.add(name);
+        if (claim.isDeleted()) openedLogs.remove(name);
+        else registry.release(name, claim);
+    }
+
+    private Log openOrCreate(LogRequest request, Consumer<Log> onClosed) throws IOException {
+        var name = request.name();
+        var topicId = request.topicId();
+        var disk = logDir.disk();
+        var path = logDir.path().resolve(name.directoryName());
+        PartitionMetadataFile.repair(disk, path, topicId);
+        var storedTopicId = renameIfStray(name, path, topicId);
+        boolean isDirectory = disk.isDirectory(path);
+        boolean hasSegments =
+                isDirectory && disk.list(path).stream().anyMatch(file -> file.endsWith(LogFileNames.LOG_SUFFIX));
+        // an empty directory is left if an earlier log could not be created
+        if (storedTopicId.isEmpty() && !hasSegments) discardEarlierLog(request);
+        if (!isDirectory) disk.createDirectories(path);
+        if (storedTopicId.isEmpty() && hasSegments) {
+            throw new IOException(path + " has segments but no partition.metadata, so its topic is unknown");
+        }
+        // rewritten even if it exists: a crash may have followed before it was synced
+        if (!hasSegments) PartitionMetadataFile.write(disk, path, topicId);
+        // last, because most file systems have persisted the entry by now, which makes this sync cheap
+        if (!hasSegments) disk.syncDirectory(logDir.path());
+        var partitionDir = new PartitionDir(name, topicId, path, logDir);
+        PostponedReplay.finish(partitionDir);
+        var recovered = LogRecovery.run(partitionDir, request.config(), isPageCacheSuspect);
+        groupCommit.completeEarlierTruncation(partitionDir, recovered.durablePoint());
+        return new Log(partitionDir, request.config(), recovered, groupCommit, request.loop(), onClosed);
+    }
+
+    /// Makes sure that a log which begins anew gets nothing of an earlier one of the same partition.
+    private void discardEarlierLog(LogRequest request) throws IOException {
+        if (request.earlier() == EarlierRecords.EXPECTED) {
+            // The checkpoints of a lost log say which of its records were acknowledged, so they stay. But a full
+            // disk may have kept those of a deleted topic of the same name in the files.
+            logDir.checkpoints().writeIfInFiles(List.of(request.name()));
+            return;
+        }
+        var partition = new WalPartition(request.topicId(), request.name());
+        logDir.checkpoints().removeAndWrite(List.of(partition.name()));
+        groupCommit.completeEarlierDeletion(partition);
+        if (request.earlier() == EarlierRecords.UNNEEDED)
+            PostponedReplay.discard(logDir, partition.topicId(), partition.name());
+    }
+
+    /// Renames the partition directory if it belongs to an earlier topic of the same name, which a node that
+    /// stopped too early did not delete. The old data is kept under the new name for inspection.
+    ///
+    /// @return the topic id in `partition.metadata`, if the directory is still there and has one
+    private Optional<Uuid> renameIfStray(PartitionName name, Path path, Uuid topicId) throws IOException {
+        var storedTopicId = PartitionMetadataFile.read(logDir.disk(), path);
+        if (storedTopicId.isEmpty() || storedTopicId.get().equals(topicId)) return storedTopicId;
+        var stray = path.resolveSibling(
+                name.renamedDirectoryName(storedTopicId.get().toString(), STRAY_SUFFIX));
+        logDir.checkpoints()
+                .removeAndWrite(List.of(name)); // or the new log would be missing the records of the old one
+        logDir.disk().rename(path, stray);
+        logDir.disk().syncDirectory(logDir.path());
+        LOG.warn(
+                "{} belongs to an earlier topic of the same name, with id {}; it was renamed to {}",
+                path,
+                storedTopicId.get(),
+                stray);
+        return Optional.empty();
+    }
+
+    /// Rejects further requests to open a log.
+    ///
+    /// @return the open logs, which the caller has to close
+    List<Log> stopOpening() {
+        isClosed = true;
+        var open = new ArrayList<Log>();
+        for (var claim : registry.all()) {
+            var log = claim.cancel();
+            if (log != null) open.add(log);
+        }
+        return open;
+    }
+
+    /// Whether a log was closed after a failure and not reopened.
+    boolean hasFailedLogs() {
+        return !failedLogs.isEmpty();
+    }
+}

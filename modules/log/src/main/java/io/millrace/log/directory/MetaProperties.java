@@ -1,0 +1,135 @@
+package io.millrace.log.directory;
+
+import io.millrace.disk.AtomicTextFile;
+import io.millrace.disk.Disk;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Kafka's `meta.properties`, version 1: the cluster and node that a log directory belongs to.
+///
+/// People delete this file, as is common advice for Kafka, and a failing disk can leave it empty. The data would
+/// be lost with it, so there is a backup in the same directory. It is written when the cluster has accepted the
+/// node with this identity, and never replaced by one that contradicts it.
+///
+/// @param identity    cluster and node
+/// @param directoryId the id of the log directory
+record MetaProperties(NodeIdentity identity, Uuid directoryId) {
+
+    static final String FILE = "meta.properties";
+    static final String BACKUP_FILE = "meta.properties.backup";
+
+    private static final Logger LOG = LoggerFactory.getLogger(MetaProperties.class);
+
+    private static final String VERSION = "version";
+    private static final String CLUSTER = "cluster.id";
+    private static final String NODE = "node.id";
+    private static final String DIRECTORY = "directory.id";
+
+    /// Reads the file, or its backup if the file is missing or incomplete. Empty when neither exists.
+    ///
+    /// @throws IOException when the file is invalid, or contradicts its backup
+    static Optional<MetaProperties> read(Disk disk, Path dir) throws IOException {
+        var file = dir.resolve(FILE);
+        var text = readText(disk, file);
+        var backupText = readText(disk, dir.resolve(BACKUP_FILE));
+        if (backupText.isEmpty()) return disk.exists(file) ? Optional.of(parse(file, text)) : Optional.empty();
+        var backup = parse(dir.resolve(BACKUP_FILE), backupText);
+        if (isIncomplete(text, backupText)) return Optional.of(backup);
+        var found = parse(file, text);
+        if (found.identity().equals(backup.identity())) return Optional.of(found);
+        throw new IOException(
+                "%s names node %d of cluster %s, but the data there belongs to node %d of cluster %s; delete this file, and the next start restores it"
+                        .formatted(
+                                file,
+                                found.identity().nodeId(),
+                                found.identity().clusterId(),
+                                backup.identity().nodeId(),
+                                backup.identity().clusterId()));
+    }
+
+    /// The text of the file without zero bytes at its end, which a power failure may leave. Empty when the file
+    /// does not exist.
+    private static String readText(Disk disk, Path file) throws IOException {
+        if (!disk.exists(file)) return "";
+        var text = StandardCharsets.UTF_8
+                .decode(AtomicTextFile.readBytes(disk, file))
+                .toString();
+        int end = text.length();
+        while (end > 0 && text.charAt(end - 1) == 0) end--;
+        return text.substring(0, end);
+    }
+
+    /// Whether only the beginning of the file was written, or nothing.
+    private static boolean isIncomplete(String text, String completeText) {
+        return text.length() < completeText.length() && completeText.startsWith(text);
+    }
+
+    private static MetaProperties parse(Path file, String text) throws IOException {
+        if (text.isBlank()) throw new IOException(file + " is empty: restore it from a backup");
+        Map<String, String> values = new HashMap<>();
+        for (var line : text.lines().toList()) {
+            if (line.isBlank() || line.startsWith("#")) continue;
+            int equals = line.indexOf('=');
+            if (equals < 0) throw new IOException("%s: malformed line '%s'".formatted(file, line));
+            values.put(
+                    line.substring(0, equals).trim(), line.substring(equals + 1).trim());
+        }
+        try {
+            if (!"1".equals(values.get(VERSION))) {
+                var problem = values.containsKey(VERSION)
+                        ? "version " + values.get(VERSION) + " is not supported"
+                        : "the version is missing; restore the file from a backup";
+                throw new IOException("%s: %s".formatted(file, problem));
+            }
+            var identity = new NodeIdentity(required(values, CLUSTER), Integer.parseInt(required(values, NODE)));
+            return new MetaProperties(identity, Uuid.fromString(required(values, DIRECTORY)));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
+        }
+    }
+
+    private static String required(Map<String, String> values, String name) {
+        var value = values.get(name);
+        if (value == null) throw new IllegalArgumentException(name + " is missing");
+        return value;
+    }
+
+    /// Writes the file, which must not exist yet.
+    void create(Disk disk, Path dir) throws IOException {
+        AtomicTextFile.replace(disk, dir.resolve(FILE), format());
+    }
+
+    /// The cluster has accepted this identity: restores the file if necessary, and backs it up.
+    void backUp(Disk disk, Path dir) throws IOException {
+        var text = format();
+        var backupFile = dir.resolve(BACKUP_FILE);
+        if (readText(disk, backupFile).isEmpty()) AtomicTextFile.replace(disk, backupFile, text);
+        var file = dir.resolve(FILE);
+        if (!isIncomplete(readText(disk, file), text)) return;
+        LOG.warn("{} was missing or incomplete; it is restored from its backup", file);
+        AtomicTextFile.replace(disk, file, text);
+    }
+
+    private String format() {
+        var lines = Map.of(
+                VERSION, "1",
+                CLUSTER, identity.clusterId(),
+                NODE, Integer.toString(identity.nodeId()),
+                DIRECTORY, directoryId.toString());
+        var text = new StringBuilder("#\n");
+        lines.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .forEach(line -> text.append(line.getKey())
+                        .append('=')
+                        .append(line.getValue())
+                        .append('\n'));
+        return text.toString();
+    }
+}

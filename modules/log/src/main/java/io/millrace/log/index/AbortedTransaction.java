@@ -1,0 +1,10 @@
+package io.millrace.log.index;
+
+/// An aborted transaction, as Kafka's transaction index stores it. Consumers with `read_committed` skip the
+/// producer's records from the first offset up to the marker.
+///
+/// @param firstOffset      offset of its first record
+/// @param lastOffset       offset of its abort marker
+/// @param lastStableOffset the last stable offset when the marker was appended: every other transaction before
+///                         it had ended
+public record AbortedTransaction(long producerId, long firstOffset, long lastOffset, long lastStableOffset) {}

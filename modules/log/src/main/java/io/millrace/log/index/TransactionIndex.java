@@ -1,0 +1,181 @@
+package io.millrace.log.index;
+
+import io.millrace.disk.Disk;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The aborted transactions whose markers are in one segment: a [TransactionIndexFile], and for the active
+/// segment also its newest entries in memory, for consumers near the end of the log. `AbortedTransactionLookup`
+/// finds the others.
+///
+/// What holds after every method:
+/// 1. An entry is written before its marker is written to the segment. It is synced when the recovery point
+///    moves past the marker; after a crash, later entries are rebuilt from the batches.
+/// 2. Offsets are reused after a truncation, so truncated entries are also removed from the disk.
+/// 3. The file of a closed segment may contain markers of later segments: compaction adds them before it
+///    removes the segments that they came from.
+public final class TransactionIndex {
+
+    /// The largest possible number of markers among the batches with known positions.
+    static final int MAX_CACHED = RecentBatches.MAX_BATCHES;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionIndex.class);
+
+    private final Disk disk;
+    private final Path path;
+    private final ArrayDeque<AbortedTransaction> newestEntries = new ArrayDeque<>();
+    private int count;
+    private @Nullable AbortedTransaction last;
+
+    /// All markers from this offset on are in [#newestEntries].
+    private long cachedFrom;
+
+    /// Replaces the file with the next [#publishReplacement].
+    private @Nullable TransactionIndexWriter pendingWriter;
+
+    public TransactionIndex(Disk disk, Path path) {
+        this.disk = disk;
+        this.path = path;
+    }
+
+    /// Loads the entries with markers before `endOffset`, and removes the rest from the file. False when the
+    /// file is invalid and has to be rebuilt.
+    public boolean load(long baseOffset, long endOffset) throws IOException {
+        clear();
+        if (!disk.exists(path)) return true;
+        long lastOffset = baseOffset - 1;
+        try (var file = TransactionIndexFile.open(disk, path)) {
+            for (int i = 0; i < file.count(); i++) {
+                var entry = file.entry(i);
+                if (!isValid(entry, lastOffset)) {
+                    LOG.warn("{} is invalid and will be rebuilt: entry {} follows offset {}", path, entry, lastOffset);
+                    clear();
+                    return false;
+                }
+                if (entry.lastOffset() >= endOffset) break;
+                addEntry(entry);
+                lastOffset = entry.lastOffset();
+            }
+        }
+        truncateFile();
+        return true;
+    }
+
+    private static boolean isValid(AbortedTransaction entry, long lastOffset) {
+        return entry.producerId() >= 0
+                && entry.firstOffset() >= 0
+                && entry.firstOffset() < entry.lastOffset()
+                && entry.lastOffset() > lastOffset;
+    }
+
+    private void clear() {
+        newestEntries.clear();
+        count = 0;
+        last = null;
+        cachedFrom = 0;
+    }
+
+    private void addEntry(AbortedTransaction entry) {
+        count++;
+        last = entry;
+        newestEntries.addLast(entry);
+        if (newestEntries.size() > MAX_CACHED)
+            cachedFrom = newestEntries.removeFirst().lastOffset() + 1;
+    }
+
+    public boolean isEmpty() {
+        return last == null;
+    }
+
+    /// The transaction with the last marker; null when there is none.
+    public @Nullable AbortedTransaction last() {
+        return last;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /// Whether all markers from `offset` on are in memory.
+    public boolean isCachedFrom(long offset) {
+        return offset >= cachedFrom;
+    }
+
+    /// The transactions with markers from `offset` on that began before `endOffset`. Requires [#isCachedFrom].
+    public List<AbortedTransaction> cachedEntries(long offset, long endOffset) {
+        if (last == null || last.lastOffset() < offset) return List.of();
+        return newestEntries.stream()
+                .filter(transaction -> transaction.lastOffset() >= offset && transaction.firstOffset() < endOffset)
+                .toList();
+    }
+
+    /// Adds a transaction, before its marker is written to the segment.
+    public void add(AbortedTransaction aborted) throws IOException {
+        var entry = ByteBuffer.allocate(TransactionIndexFile.ENTRY_BYTES);
+        TransactionIndexFile.encode(aborted, entry);
+        try (var file = disk.openToAppend(path)) {
+            file.write(entry.flip(), (long) count * TransactionIndexFile.ENTRY_BYTES);
+        }
+        addEntry(aborted);
+    }
+
+    /// The segment is closed for appends: drops the entries in memory.
+    public void close() {
+        newestEntries.clear();
+        if (last != null) cachedFrom = last.lastOffset() + 1;
+    }
+
+    /// Removes the markers from `endOffset` on; new ones may be added from there.
+    public void truncateTo(long endOffset) throws IOException {
+        clear();
+        if (!disk.exists(path)) return;
+        try (var file = TransactionIndexFile.open(disk, path)) {
+            int kept = file.firstIndexFrom(endOffset);
+            int first = Math.max(0, kept - MAX_CACHED);
+            if (first > 0) cachedFrom = file.entry(first - 1).lastOffset() + 1;
+            for (int i = first; i < kept; i++) addEntry(file.entry(i));
+            count = kept;
+        }
+        truncateFile();
+    }
+
+    private void truncateFile() throws IOException {
+        long end = (long) count * TransactionIndexFile.ENTRY_BYTES;
+        if (disk.sizeBytes(path) <= end) return;
+        try (var file = disk.openToAppend(path)) {
+            file.truncate(end);
+            file.sync();
+        }
+    }
+
+    /// Takes over the entries of `replacement`; the file is replaced with the next [#publishReplacement].
+    public void replaceWith(TransactionIndexWriter replacement) {
+        clear();
+        count = replacement.count();
+        last = replacement.last();
+        close();
+        pendingWriter = replacement;
+    }
+
+    /// Replaces the file if [#replaceWith] was called; until then it keeps its old entries.
+    ///
+    /// @return whether the file was replaced
+    public boolean publishReplacement() throws IOException {
+        if (pendingWriter == null) return false;
+        pendingWriter.publish();
+        pendingWriter = null;
+        return true;
+    }
+
+    /// A new segment is created: deletes the file that an earlier one left.
+    public void deleteFile() throws IOException {
+        clear();
+        disk.delete(path);
+    }
+}

@@ -1,0 +1,107 @@
+package io.millrace.log.producer;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Encodes and decodes Kafka's producer snapshot file (`<offset>.snapshot`): `version i16 = 1, crc u32, count
+/// i32`, then the fields of [Entry] for each entry. The checksum covers everything after itself.
+///
+/// Kafka writes one entry per producer. Millrace writes one per remembered batch, oldest first: Kafka's reader
+/// keeps the last one, Millrace restores all of them.
+public final class ProducerSnapshot {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshot.class);
+    private static final short VERSION = 1;
+    private static final int CRC_POSITION = 2;
+    private static final int CRC_DATA_POSITION = 6;
+    private static final int HEADER_BYTES = 10;
+    private static final int ENTRY_BYTES = 46;
+
+    /// One batch of one producer.
+    ///
+    /// @param lastSequence     -1 if the producer appended nothing in its epoch; then the offset is -1 too
+    /// @param offsetDelta      last offset - first offset; the same for the sequences
+    /// @param timestampMs      for the newest batch, when the broker received it; for older ones, their largest
+    ///                         timestamp
+    /// @param coordinatorEpoch -1 for none
+    /// @param txnFirstOffset   -1 for none
+    public record Entry(
+            long producerId,
+            short epoch,
+            int lastSequence,
+            long lastOffset,
+            int offsetDelta,
+            long timestampMs,
+            int coordinatorEpoch,
+            long txnFirstOffset) {
+
+        private boolean isValid() {
+            return lastSequence < 0 || (offsetDelta >= 0 && lastOffset >= offsetDelta && lastOffset < Long.MAX_VALUE);
+        }
+    }
+
+    private ProducerSnapshot() {}
+
+    public static ByteBuffer encode(List<Entry> entries) {
+        var out = ByteBuffer.allocate(HEADER_BYTES + entries.size() * ENTRY_BYTES);
+        out.putShort(VERSION).putInt(0).putInt(entries.size());
+        for (var entry : entries) {
+            out.putLong(entry.producerId).putShort(entry.epoch);
+            out.putInt(entry.lastSequence).putLong(entry.lastOffset).putInt(entry.offsetDelta);
+            out.putLong(entry.timestampMs).putInt(entry.coordinatorEpoch).putLong(entry.txnFirstOffset);
+        }
+        out.flip();
+        return out.putInt(CRC_POSITION, crc(out));
+    }
+
+    /// The entries of a snapshot that another replica has sent; none if it sent nothing usable.
+    public static List<Entry> decodeIfValid(@Nullable ByteBuffer in) {
+        if (in == null) return List.of();
+        try {
+            return decode(in);
+        } catch (IOException e) {
+            LOG.warn("the producer snapshot of another replica is ignored: {}", e.getMessage());
+            return List.of();
+        }
+    }
+
+    /// @throws IOException when the snapshot is invalid or incomplete
+    static List<Entry> decode(ByteBuffer in) throws IOException {
+        int size = in.remaining();
+        if (size < HEADER_BYTES) throw new IOException(size + " bytes are too short for a producer snapshot");
+        if (in.getShort(0) != VERSION) throw new IOException("unsupported producer snapshot version " + in.getShort(0));
+        if (in.getInt(CRC_POSITION) != crc(in)) throw new IOException("the producer snapshot has a wrong checksum");
+        int count = in.getInt(CRC_DATA_POSITION);
+        if (count < 0 || size != HEADER_BYTES + (long) count * ENTRY_BYTES) {
+            throw new IOException("the producer snapshot has %d entries in %d bytes".formatted(count, size));
+        }
+        var entries = new ArrayList<Entry>(count);
+        var at = in.slice(HEADER_BYTES, size - HEADER_BYTES);
+        for (int i = 0; i < count; i++) {
+            var entry = new Entry(
+                    at.getLong(),
+                    at.getShort(),
+                    at.getInt(),
+                    at.getLong(),
+                    at.getInt(),
+                    at.getLong(),
+                    at.getInt(),
+                    at.getLong());
+            if (!entry.isValid()) throw new IOException("invalid entry in the producer snapshot: " + entry);
+            entries.add(entry);
+        }
+        return entries;
+    }
+
+    private static int crc(ByteBuffer whole) {
+        var crc = new CRC32C();
+        crc.update(whole.slice(CRC_DATA_POSITION, whole.limit() - CRC_DATA_POSITION));
+        return (int) crc.getValue();
+    }
+}

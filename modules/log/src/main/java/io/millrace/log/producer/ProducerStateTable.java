@@ -1,0 +1,233 @@
+package io.millrace.log.producer;
+
+import io.millrace.log.compaction.CleaningPlan;
+import io.millrace.log.index.AbortedTransaction;
+import io.millrace.model.Clock;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.record.OneTimeProducers;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.model.record.TransactionMarker;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The state of all idempotent and transactional producers of a log: detects duplicate and out-of-order
+/// batches, and tracks open transactions.
+///
+/// Kafka's rules, per producer id: an older epoch is rejected; a newer one starts with sequence 0; within an
+/// epoch sequences have no gaps; a retry of one of the last five batches is answered with its original offsets.
+/// An unknown producer may start with any sequence, because its records may have been deleted.
+///
+/// The state includes appended batches that are not written yet.
+public final class ProducerStateTable {
+
+    /// What to do with a batch.
+    public sealed interface Check {
+
+        /// It is new, and has to be appended.
+        record Fresh() implements Check {}
+
+        /// It was appended before, at these offsets. `appendTimeMs` is the largest timestamp of the original
+        /// batch, which is its append time if the topic uses `LogAppendTime`.
+        record Duplicate(OffsetRange offsets, long appendTimeMs) implements Check {}
+
+        /// It was appended before, but its offsets are forgotten: all that is known is that they are before
+        /// `endOffset`.
+        record ForgottenDuplicate(long endOffset) implements Check {}
+
+        /// It is rejected.
+        record Refused(Errors code, String reason) implements Check {}
+    }
+
+    private static final Check FRESH = new Check.Fresh();
+    private static final long MAX_INACTIVE_MS = TimeUnit.DAYS.toMillis(3650);
+
+    private final Clock clock;
+    private final Map<Long, ProducerState> states = new HashMap<>();
+    private final UnstableTransactions unstableTransactions = new UnstableTransactions();
+    private @Nullable ProducerState lastUsed;
+
+    public ProducerStateTable(Clock clock) {
+        this.clock = clock;
+    }
+
+    /// Checks whether `batch` is new, a duplicate or invalid. Does not change the state.
+    public Check check(RecordBatch batch) {
+        if (!batch.hasProducerId() || batch.isControl()) return FRESH;
+        var state = findState(batch.producerId());
+        if (state == null) return FRESH;
+
+        var duplicate = state.findDuplicate(batch);
+        if (duplicate != null) return duplicate;
+        if (batch.producerEpoch() < state.epoch()) {
+            return new Check.Refused(
+                    Errors.INVALID_PRODUCER_EPOCH,
+                    "producer %d has epoch %d, but the batch has the older epoch %d"
+                            .formatted(batch.producerId(), state.epoch(), batch.producerEpoch()));
+        }
+        if (!batch.isTransactional() && state.isInTransaction(batch.producerEpoch())) {
+            return new Check.Refused(
+                    Errors.INVALID_TXN_STATE,
+                    "producer %d has an open transaction, but the batch is not transactional"
+                            .formatted(batch.producerId()));
+        }
+        boolean isNext = batch.producerEpoch() > state.epoch()
+                ? batch.baseSequence() == 0
+                : state.isNextSequence(batch.baseSequence());
+        if (isNext) return FRESH;
+        if (state.isForgottenDuplicate(batch)) return new Check.ForgottenDuplicate(state.oldestLastOffset() + 1);
+        return new Check.Refused(
+                Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                "the last batch of producer %d ended with sequence %d in epoch %d, this one starts with %d in epoch %d"
+                        .formatted(
+                                batch.producerId(),
+                                state.lastSequence(),
+                                state.epoch(),
+                                batch.baseSequence(),
+                                batch.producerEpoch()));
+    }
+
+    /// All known producers, in no particular order.
+    public List<ProducerView> activeProducers() {
+        return states.values().stream().map(ProducerState::view).toList();
+    }
+
+    /// The batches that each known producer may retry, by producer id.
+    public Map<Long, CleaningPlan.RetriableBatches> retriableBatches() {
+        var batches = new HashMap<Long, CleaningPlan.RetriableBatches>();
+        for (var state : states.values()) {
+            batches.put(
+                    state.producerId,
+                    new CleaningPlan.RetriableBatches(state.oldestLastOffset(), state.lastOffset(), state.epoch()));
+        }
+        return batches;
+    }
+
+    /// Updates the state after a batch was appended. Batches without a producer id are ignored. A control batch
+    /// must have its record.
+    ///
+    /// @return the transaction that this batch aborted, if any
+    public @Nullable AbortedTransaction onAppended(RecordBatch batch, long nowNs) {
+        if (!batch.hasProducerId()) return null;
+        var state = findState(batch.producerId());
+        if (state == null) {
+            state = new ProducerState(batch.producerId(), batch.producerEpoch());
+            states.put(batch.producerId(), state);
+            lastUsed = state;
+        }
+        long oldTxnFirstOffset = state.txnFirstOffset();
+        state.onAppended(batch, nowNs);
+        if (state.txnFirstOffset() == oldTxnFirstOffset) return null;
+        if (oldTxnFirstOffset != ProducerState.NONE) return onTransactionEnded(oldTxnFirstOffset, batch);
+        unstableTransactions.onBegin(state.txnFirstOffset());
+        return null;
+    }
+
+    private @Nullable AbortedTransaction onTransactionEnded(long firstOffset, RecordBatch control) {
+        unstableTransactions.onEnd(firstOffset, control.lastOffset());
+        var marker = TransactionMarker.parse(control);
+        if (marker == null || marker.isCommit()) return null;
+        long stableOffset = Math.min(unstableTransactions.firstOpen(), control.endOffset());
+        return new AbortedTransaction(control.producerId(), firstOffset, control.lastOffset(), stableOffset);
+    }
+
+    /// The first offset of the first transaction that is open, or whose marker is not committed;
+    /// `Long.MAX_VALUE` when there is none. The last stable offset is based on it.
+    ///
+    /// @param committedEnd the high watermark
+    public long firstUnstableOffset(long committedEnd) {
+        return unstableTransactions.firstUnstable(committedEnd);
+    }
+
+    /// Takes over the recently completed transactions of `other`.
+    public void copyCompletedTransactions(ProducerStateTable other) {
+        unstableTransactions.copyCompleted(other.unstableTransactions);
+    }
+
+    /// The state of a producer; null when it is unknown.
+    public @Nullable ProducerView find(long producerId) {
+        var state = findState(producerId);
+        return state == null ? null : state.view();
+    }
+
+    /// Whether a transaction of this producer is open in this epoch.
+    public boolean isInTransaction(long producerId, short epoch) {
+        var state = findState(producerId);
+        return state != null && state.isInTransaction(epoch);
+    }
+
+    /// Whether any known producer has or had a transaction.
+    public boolean hasTransactions() {
+        return states.values().stream()
+                .anyMatch(state ->
+                        state.coordinatorEpoch() != ProducerState.NONE || state.txnFirstOffset() != ProducerState.NONE);
+    }
+
+    private @Nullable ProducerState findState(long producerId) {
+        var state = lastUsed;
+        if (state == null || state.producerId != producerId) {
+            state = states.get(producerId);
+            if (state != null) lastUsed = state;
+        }
+        return state;
+    }
+
+    /// Removes producers that were inactive for `inactiveMs` or longer and have no open transaction, and
+    /// [OneTimeProducers] after their own time.
+    public void expire(long inactiveMs) {
+        long nowNs = clock.monotonicNs();
+        long oneTimeMs = Math.min(inactiveMs, OneTimeProducers.EXPIRATION.toMillis());
+        lastUsed = null;
+        states.values().removeIf(state -> {
+            long limitMs = OneTimeProducers.isOneTime(state.producerId) ? oneTimeMs : inactiveMs;
+            return state.txnFirstOffset() == ProducerState.NONE
+                    && TimeUnit.NANOSECONDS.toMillis(nowNs - state.lastSeenNs()) >= limitMs;
+        });
+    }
+
+    void clear() {
+        lastUsed = null;
+        states.clear();
+        unstableTransactions.resetTo(0, List.of());
+    }
+
+    public List<ProducerSnapshot.Entry> toSnapshot() {
+        long nowNs = clock.monotonicNs();
+        long nowMs = clock.wallMs();
+        var entries = new ArrayList<ProducerSnapshot.Entry>(states.size());
+        for (var state : states.values()) {
+            state.addSnapshotEntries(entries, nowMs - TimeUnit.NANOSECONDS.toMillis(nowNs - state.lastSeenNs()));
+        }
+        return entries;
+    }
+
+    /// Replaces the state by that of a snapshot. The producer that was active last is treated as last seen at
+    /// `lastNs`, and the others as much earlier as they were in the snapshot. So later changes of the wall
+    /// clock do not matter.
+    ///
+    /// @param offset the offset of the snapshot
+    /// @param lastNs on the monotonic clock
+    public void restore(List<ProducerSnapshot.Entry> entries, long offset, long lastNs) {
+        lastUsed = null;
+        states.clear();
+        var seenMs = new HashMap<Long, Long>();
+        for (var entry : entries) seenMs.put(entry.producerId(), entry.timestampMs());
+        long newestMs = seenMs.values().stream().mapToLong(ms -> ms).max().orElse(0);
+        for (var entry : entries) {
+            long earlierMs =
+                    Math.clamp(newestMs - seenMs.getOrDefault(entry.producerId(), newestMs), 0, MAX_INACTIVE_MS);
+            states.computeIfAbsent(entry.producerId(), id -> new ProducerState(id, entry.epoch()))
+                    .restore(entry, lastNs - TimeUnit.MILLISECONDS.toNanos(earlierMs));
+        }
+        unstableTransactions.resetTo(
+                offset,
+                states.values().stream()
+                        .map(ProducerState::txnFirstOffset)
+                        .filter(first -> first != ProducerState.NONE)
+                        .toList());
+    }
+}

@@ -1,0 +1,85 @@
+package io.millrace.log.recovery;
+
+import io.millrace.disk.TransientDiskException;
+import io.millrace.log.EpochHistory;
+import io.millrace.log.segment.BatchHeaderReplay;
+import io.millrace.log.segment.Segment;
+import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.PartitionDir;
+import io.millrace.model.record.RecordBatch;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Restores the leader epochs of a log: from their file, and from the batches that the file does not cover.
+final class EpochRecovery {
+
+    private static final Logger LOG = LoggerFactory.getLogger(EpochRecovery.class);
+
+    private final PartitionDir partitionDir;
+    private EpochHistory epochs = new EpochHistory();
+    private boolean areLoaded;
+
+    /// One past the last batch that was added to [#epochs].
+    private long end;
+
+    EpochRecovery(PartitionDir partitionDir) {
+        this.partitionDir = partitionDir;
+    }
+
+    /// What has been restored so far.
+    EpochHistory history() {
+        return epochs;
+    }
+
+    /// Whether the file had the epochs before the recovery point. If not, they are rebuilt from the batches.
+    boolean areLoaded() {
+        return areLoaded;
+    }
+
+    /// Reads the epochs before the recovery point from the file. Begins anew if it is called again.
+    ///
+    /// @param files the names of all files in the partition directory
+    void read(List<String> files, long recoveryPoint) throws IOException {
+        var file = partitionDir.file(LogFileNames.LEADER_EPOCH_CHECKPOINT);
+        epochs = new EpochHistory();
+        end = 0;
+        areLoaded = false;
+        if (!files.contains(LogFileNames.LEADER_EPOCH_CHECKPOINT)) return;
+        try {
+            epochs = EpochHistory.read(partitionDir.disk(), file);
+            areLoaded = true;
+        } catch (TransientDiskException e) {
+            throw e;
+        } catch (IOException e) {
+            LOG.warn("{} is rebuilt from the batches: {}", file, e.getMessage());
+        }
+        epochs.truncateFromEnd(recoveryPoint + 1);
+    }
+
+    /// Adds the epoch of the next batch. It begins where the previous one ends, since compaction may have removed its
+    /// first batches.
+    void add(Segment segment, RecordBatch batch) {
+        long start = Math.max(end, segment.baseOffset());
+        if (batch.partitionLeaderEpoch() >= 0) epochs.assign(batch.partitionLeaderEpoch(), start);
+        end = batch.endOffset();
+    }
+
+    /// The next batch to add is the first one at or after `offset`.
+    void continueFrom(long offset) {
+        end = offset;
+    }
+
+    /// Rebuilds the epochs before the first one in the file: the file may have been trimmed to a later start
+    /// offset than the log has.
+    void rebuildEarlier(List<Segment> segments, long recoveryPoint) throws IOException {
+        long start = segments.getFirst().baseOffset();
+        long known = Math.min(epochs.firstOffset(), recoveryPoint);
+        if (known <= start) return;
+        var later = epochs;
+        epochs = new EpochHistory();
+        BatchHeaderReplay.replay(segments, start, known, this::add);
+        epochs.addAll(later);
+    }
+}

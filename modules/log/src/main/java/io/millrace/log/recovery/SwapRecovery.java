@@ -1,0 +1,97 @@
+package io.millrace.log.recovery;
+
+import io.millrace.disk.Disk;
+import io.millrace.log.segment.BatchCursor;
+import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.PartitionDir;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Completes or undoes an interrupted replacement of segments (`SegmentReplacement`) when a log is opened:
+/// deletes unfinished segments, and installs complete ones. It can be interrupted at any step and repeated.
+final class SwapRecovery {
+
+    private static final List<String> INDEX_SUFFIXES =
+            List.of(LogFileNames.OFFSET_INDEX_SUFFIX, LogFileNames.TIME_INDEX_SUFFIX);
+    private static final Logger LOG = LoggerFactory.getLogger(SwapRecovery.class);
+
+    private final Disk disk;
+    private final Path dir;
+
+    SwapRecovery(PartitionDir partitionDir) {
+        this.disk = partitionDir.disk();
+        this.dir = partitionDir.path();
+    }
+
+    void run() throws IOException {
+        for (var name : disk.list(dir)) {
+            if (name.endsWith(LogFileNames.CLEANED_SUFFIX)) disk.delete(dir.resolve(name));
+        }
+        for (var name : disk.list(dir)) {
+            var base = LogFileNames.parseOffset(name, LogFileNames.LOG_SUFFIX + LogFileNames.SWAP_SUFFIX);
+            if (base.isPresent()) install(base.getAsLong());
+        }
+        // indexes without their segment are useless
+        for (var name : disk.list(dir)) {
+            if (name.endsWith(LogFileNames.SWAP_SUFFIX)) disk.delete(dir.resolve(name));
+        }
+    }
+
+    /// Installs a `.swap` segment. It got that name when it was complete, so the segments that it covers can be
+    /// deleted.
+    private void install(long base) throws IOException {
+        var swap = file(base, LogFileNames.LOG_SUFFIX + LogFileNames.SWAP_SUFFIX);
+        long end = endOffset(swap, base);
+        if (end < 0 && disk.exists(file(base, LogFileNames.LOG_SUFFIX))) {
+            LOG.error("{} is corrupt and will be deleted: the segments that it should replace still exist", swap);
+            disk.delete(swap);
+            return;
+        }
+        LOG.info("installing compacted or repaired segment {}", swap);
+        for (var name : disk.list(dir)) {
+            var other = LogFileNames.parseOffset(name, LogFileNames.LOG_SUFFIX);
+            if (other.isPresent() && other.getAsLong() >= base && other.getAsLong() < end) {
+                deleteReplaced(other.getAsLong(), other.getAsLong() > base);
+            }
+        }
+        disk.syncDirectory(dir);
+        for (var suffix : INDEX_SUFFIXES) {
+            disk.delete(file(base, suffix));
+            rename(file(base, suffix + LogFileNames.SWAP_SUFFIX), file(base, suffix));
+        }
+        rename(swap, file(base, LogFileNames.LOG_SUFFIX));
+        disk.syncDirectory(dir);
+    }
+
+    /// One past the last offset of the segment; -1 when it has an invalid batch.
+    private long endOffset(Path swap, long base) throws IOException {
+        try (var file = disk.openToRead(swap)) {
+            var cursor = BatchCursor.contents(file, 0, disk.sizeBytes(swap), base);
+            while (cursor.next()) {
+                if (!cursor.crcMatches()) return -1;
+            }
+            return cursor.problem().isEmpty() ? cursor.nextOffset() : -1;
+        }
+    }
+
+    /// @param withShared whether to delete the files that belong to the base offset as well, since no segment
+    ///                   begins there any more
+    private void deleteReplaced(long base, boolean withShared) throws IOException {
+        rename(file(base, LogFileNames.LOG_SUFFIX), file(base, LogFileNames.LOG_SUFFIX + LogFileNames.DELETED_SUFFIX));
+        for (var suffix : INDEX_SUFFIXES) disk.delete(file(base, suffix));
+        if (!withShared) return;
+        disk.delete(file(base, LogFileNames.PRODUCER_SNAPSHOT_SUFFIX));
+        disk.delete(file(base, LogFileNames.TRANSACTION_INDEX_SUFFIX));
+    }
+
+    private void rename(Path from, Path to) throws IOException {
+        if (disk.exists(from)) disk.rename(from, to);
+    }
+
+    private Path file(long base, String suffix) {
+        return LogFileNames.of(dir, base, suffix);
+    }
+}

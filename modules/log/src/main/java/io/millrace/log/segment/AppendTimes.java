@@ -1,0 +1,177 @@
+package io.millrace.log.segment;
+
+import io.millrace.disk.CheckpointFile;
+import io.millrace.disk.ChecksummedCheckpointFile;
+import io.millrace.disk.TransientDiskException;
+import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.PartitionDir;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The times of the first and the last append to each segment of a log. They are saved in
+/// `append-time-checkpoint` in the partition directory, so that a segment's age survives a restart. The file has
+/// a line for each segment: base offset, size, and both times on the `UptimeClock`.
+///
+/// A line is valid only if the segment still has exactly that size. If the segment was appended to since, or
+/// became shorter in a crash, it counts as appended to just now. So does every segment when the file is missing
+/// or corrupt. A log that nothing is appended to does not write the file.
+///
+/// Belongs to the loop of its log; before that, to the thread that recovers the log. The file is written on the
+/// sync thread.
+public final class AppendTimes {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AppendTimes.class);
+
+    private record Line(int sizeBytes, long firstMs, long lastMs) {}
+
+    private final PartitionDir partitionDir;
+    private final Map<Long, Line> checkpointedLines;
+    private long writtenHash;
+
+    /// Id of the latest write request or cancellation; older requests are void. Guarded by this object.
+    private long latestWriteId;
+
+    /// Reads the checkpoint file.
+    public AppendTimes(PartitionDir partitionDir) throws TransientDiskException {
+        this.partitionDir = partitionDir;
+        this.checkpointedLines = read(partitionDir);
+    }
+
+    private static Map<Long, Line> read(PartitionDir partitionDir) throws TransientDiskException {
+        var file = partitionDir.file(LogFileNames.APPEND_TIME_CHECKPOINT);
+        var lines = new HashMap<Long, Line>();
+        if (!partitionDir.disk().exists(file)) return lines;
+        try {
+            for (var fields : ChecksummedCheckpointFile.read(partitionDir.disk(), file, 4)) {
+                var line = new Line(
+                        Math.toIntExact(CheckpointFile.parseNumber(file, fields[1])),
+                        CheckpointFile.parseNumber(file, fields[2]),
+                        CheckpointFile.parseNumber(file, fields[3]));
+                lines.put(CheckpointFile.parseNumber(file, fields[0]), line);
+            }
+        } catch (TransientDiskException e) {
+            throw e;
+        } catch (IOException | ArithmeticException e) {
+            LOG.warn("{} cannot be read: its segments count as appended to just now", file, e);
+            lines.clear();
+        }
+        return lines;
+    }
+
+    /// Sets the append times of a segment from the checkpoint, if its line is valid.
+    public void restore(Segment segment) {
+        var line = checkpointedLines.get(segment.baseOffset());
+        if (line == null || line.sizeBytes() != segment.sizeBytes()) return;
+        var uptimeClock = partitionDir.uptimeClock();
+        segment.setAppendTimes(uptimeClock.monotonicNsAt(line.firstMs()), uptimeClock.monotonicNsAt(line.lastMs()));
+    }
+
+    /// Called when recovery has finished. Segments whose size recovery changed count as appended to just now. If
+    /// a line names a larger size than its segment has, the file is deleted: the line would become valid again
+    /// when the segment grows to that size.
+    public void onRecovered(List<Segment> segments) throws IOException {
+        long nowNs = partitionDir.clock().monotonicNs();
+        boolean isAnyLineTooLarge = false;
+        for (var segment : segments) {
+            var line = checkpointedLines.get(segment.baseOffset());
+            if (line == null || line.sizeBytes() == segment.sizeBytes()) continue;
+            segment.setAppendTimes(nowNs, nowNs);
+            isAnyLineTooLarge |= line.sizeBytes() > segment.sizeBytes();
+        }
+        boolean isComplete = segments.stream().allMatch(this::isLineValid);
+        checkpointedLines.clear();
+        if (isAnyLineTooLarge) {
+            deleteFile();
+            partitionDir.disk().syncDirectory(partitionDir.path());
+        }
+        if (isComplete) writtenHash = hashOf(segments);
+    }
+
+    private boolean isLineValid(Segment segment) {
+        var line = checkpointedLines.get(segment.baseOffset());
+        return line != null && line.sizeBytes() == segment.sizeBytes();
+    }
+
+    /// Deletes the file before the log is truncated: a line must not become valid again when the log has
+    /// regrown.
+    public synchronized void deleteFile() throws IOException {
+        latestWriteId++;
+        partitionDir.disk().delete(partitionDir.file(LogFileNames.APPEND_TIME_CHECKPOINT));
+        writtenHash = 0;
+    }
+
+    /// Schedules a write of the file, unless it is up to date.
+    public void writeLater(List<Segment> segments) {
+        long hash = hashOf(segments);
+        if (hash == writtenHash || isEmpty(segments)) return;
+        var lines = lines(segments);
+        long id = nextWriteId();
+        try {
+            partitionDir.fileIoExecutor().runOnSyncThread(() -> write(lines, id));
+            writtenHash = hash;
+        } catch (RejectedExecutionException e) {
+            LOG.debug("{} is being closed: its append times are not written", partitionDir.path(), e);
+        }
+    }
+
+    /// Writes the file immediately, unless it is up to date.
+    public void writeNow(List<Segment> segments) {
+        long hash = hashOf(segments);
+        if (hash == writtenHash || isEmpty(segments)) return;
+        write(lines(segments), nextWriteId());
+        writtenHash = hash;
+    }
+
+    /// Cancels scheduled writes and allows no more: another log may soon use the directory.
+    public synchronized void stopWriting() {
+        latestWriteId++;
+    }
+
+    private synchronized long nextWriteId() {
+        return ++latestWriteId;
+    }
+
+    private static boolean isEmpty(List<Segment> segments) {
+        return segments.size() == 1 && segments.getFirst().sizeBytes() == 0;
+    }
+
+    private List<String> lines(List<Segment> segments) {
+        var uptimeClock = partitionDir.uptimeClock();
+        return segments.stream()
+                .map(segment -> segment.baseOffset()
+                        + " " + segment.sizeBytes()
+                        + " " + Math.max(0, uptimeClock.uptimeMsAt(segment.firstAppendNs()))
+                        + " " + Math.max(0, uptimeClock.uptimeMsAt(segment.lastAppendNs())))
+                .toList();
+    }
+
+    /// A failed write only means that segments are kept longer after a restart.
+    private synchronized void write(List<String> lines, long id) {
+        if (id != latestWriteId) return;
+        var file = partitionDir.file(LogFileNames.APPEND_TIME_CHECKPOINT);
+        try {
+            ChecksummedCheckpointFile.replaceWithoutSync(partitionDir.disk(), file, lines);
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} was deleted before its append times were written", partitionDir.path(), e);
+        } catch (IOException e) {
+            LOG.warn("{} could not be written: after a restart its segments may be kept longer", file, e);
+        }
+    }
+
+    /// A hash of the lines to write, never 0.
+    private static long hashOf(List<Segment> segments) {
+        long hash = 17;
+        for (var segment : segments) {
+            hash = 31 * hash + segment.baseOffset();
+            hash = 31 * hash + segment.sizeBytes();
+            hash = 31 * hash + segment.lastAppendNs();
+        }
+        return hash | 1;
+    }
+}

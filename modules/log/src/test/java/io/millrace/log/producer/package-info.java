@@ -1,0 +1,5 @@
+/// Tests of `log.producer`.
+@NullMarked
+package io.millrace.log.producer;
+
+import org.jspecify.annotations.NullMarked;

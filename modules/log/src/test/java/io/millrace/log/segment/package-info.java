@@ -1,0 +1,5 @@
+/// Tests of `log.segment`.
+@NullMarked
+package io.millrace.log.segment;
+
+import org.jspecify.annotations.NullMarked;
