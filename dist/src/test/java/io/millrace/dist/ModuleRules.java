@@ -266,18 +266,18 @@ final class ModuleRules {
             "io/millrace/quorum/PeerAddressFile",
             "io/millrace/log/directory/LogDirDependencies",
             "io/millrace/node/NodeServer",
-            "io/millrace/node/ClusterJoin",
-            "io/millrace/node/StderrLogProvider",
-            "io/millrace/node/StderrWriter",
-            "io/millrace/node/NodeCredentials",
-            "io/millrace/node/NodeConfig",
-            "io/millrace/node/NodeRegistration",
+            "io/millrace/node/cluster/ClusterJoin",
+            "io/millrace/node/logging/StderrLogProvider",
+            "io/millrace/node/logging/StderrWriter",
+            "io/millrace/node/cluster/NodeCredentials",
+            "io/millrace/node/startup/NodeConfig",
+            "io/millrace/node/cluster/NodeRegistration",
             "io/millrace/node/StartCommand",
-            "io/millrace/node/SystemClock",
+            "io/millrace/node/startup/SystemClock",
             "io/millrace/node/AotTraining",
             "io/millrace/node/AotTrainingClient",
             "io/millrace/node/RenewedTlsContext",
-            "io/millrace/node/MonitoringServerStartup");
+            "io/millrace/node/http/MonitoringServerStartup");
 
     /// Nondeterministic classes that only these may use, since no decision depends on them.
     private static final Map<String, Set<String>> HARMLESS_IN = Map.of(
@@ -285,7 +285,7 @@ final class ModuleRules {
             // their value
             "java/security/SecureRandom",
             Set.of(
-                    "io/millrace/node/Administrator",
+                    "io/millrace/node/startup/Administrator",
                     "io/millrace/node/NodeServer",
                     "io/millrace/rpc/ClusterKey",
                     "io/millrace/rpc/Handshake",

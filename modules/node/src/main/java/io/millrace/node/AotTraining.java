@@ -1,5 +1,9 @@
 package io.millrace.node;
 
+import io.millrace.node.cluster.JoinOptions;
+import io.millrace.node.startup.RecursiveDelete;
+import io.millrace.node.startup.StartupException;
+import io.millrace.node.startup.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,8 @@
 package io.millrace.node;
 
 import io.millrace.model.UnreadableText;
+import io.millrace.node.logging.StderrLogProvider;
+import io.millrace.node.startup.StartupException;
 import java.nio.charset.Charset;
 import java.nio.file.InvalidPathException;
 import java.util.List;

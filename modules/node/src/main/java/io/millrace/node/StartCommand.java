@@ -1,5 +1,8 @@
 package io.millrace.node;
 
+import io.millrace.node.logging.StderrLogProvider;
+import io.millrace.node.startup.StartupException;
+import io.millrace.node.startup.SystemClock;
 import io.millrace.quorum.ratis.RatisMetadataLog;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;

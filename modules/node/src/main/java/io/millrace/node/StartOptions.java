@@ -9,6 +9,12 @@ import io.millrace.config.SpellingSuggestion;
 import io.millrace.config.StartupConfig;
 import io.millrace.config.StartupConfigReader;
 import io.millrace.config.TlsSettings;
+import io.millrace.node.cluster.JoinOptions;
+import io.millrace.node.startup.Administrator;
+import io.millrace.node.startup.KafkaConfigProviders;
+import io.millrace.node.startup.SettingsFile;
+import io.millrace.node.startup.StartupException;
+import io.millrace.node.tls.OwnCertificate;
 import io.millrace.rpc.ClusterKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// @param files        the files given with `--config`, in order
 /// @param assignments  the settings given with `--set`, in order
 /// @param otherOptions the values of the other options, by option
-record StartOptions(List<Path> files, List<String> assignments, Map<String, String> otherOptions) {
+public record StartOptions(List<Path> files, List<String> assignments, Map<String, String> otherOptions) {
 
     private static final String CONFIG = "--config";
     private static final String SET = "--set";
@@ -108,7 +114,7 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
             "-daemon", "the node runs in the foreground; to run it in the background, use a service manager or &.");
 
     /// @throws StartupException when an argument is wrong; the message says what is expected
-    static StartOptions parse(List<String> arguments) throws StartupException {
+    public static StartOptions parse(List<String> arguments) throws StartupException {
         var options = new StartOptions(new ArrayList<>(), new ArrayList<>(), new LinkedHashMap<>());
         for (var remaining = arguments.iterator(); remaining.hasNext(); ) {
             var argument = remaining.next();
@@ -231,7 +237,7 @@ record StartOptions(List<Path> files, List<String> assignments, Map<String, Stri
     /// The options for joining a cluster.
     ///
     /// @param environment the environment variables of this process
-    JoinOptions joinOptions(Map<String, String> environment) throws StartupException {
+    public JoinOptions joinOptions(Map<String, String> environment) throws StartupException {
         var token = Optional.ofNullable(otherOptions.get(TOKEN))
                 .or(() -> Optional.ofNullable(environment.get(TOKEN_VARIABLE)));
         var join = otherOptions.get(JOIN);

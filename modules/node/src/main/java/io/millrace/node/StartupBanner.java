@@ -1,5 +1,6 @@
 package io.millrace.node;
 
+import io.millrace.node.startup.Administrator;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigProviders;
+import io.millrace.node.startup.KafkaConfigProviders;
+import io.millrace.node.startup.StartupException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

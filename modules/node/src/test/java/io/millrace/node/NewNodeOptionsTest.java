@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.node.startup.NodeConfig;
+import io.millrace.node.startup.StartupException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

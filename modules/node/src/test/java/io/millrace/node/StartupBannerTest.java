@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.node.Administrator.SettingsFiles;
+import io.millrace.node.startup.Administrator;
+import io.millrace.node.startup.Administrator.SettingsFiles;
+import io.millrace.node.startup.Version;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

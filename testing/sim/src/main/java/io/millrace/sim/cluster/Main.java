@@ -1,6 +1,6 @@
 package io.millrace.sim.cluster;
 
-import io.millrace.node.StderrLogProvider;
+import io.millrace.node.logging.StderrLogProvider;
 import io.millrace.sim.InvariantViolation;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

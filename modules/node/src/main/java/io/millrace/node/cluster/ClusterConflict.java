@@ -1,0 +1,129 @@
+package io.millrace.node.cluster;
+
+import io.millrace.config.HostPort;
+import io.millrace.model.Clock;
+import io.millrace.node.startup.StartupException;
+import io.millrace.quorum.PeerAddresses;
+import io.millrace.rpc.PeerAuthenticationListener;
+import io.millrace.rpc.PeerIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Stops the only node of a new cluster when it turns out that another cluster has this address.
+///
+/// [ExistingClusterCheck] finds that out before the new cluster begins, if the other nodes are running. After a
+/// power failure they may start later than a node that has lost its disk. Until then clients may have written
+/// records to the new cluster, which stay in the data directory.
+///
+/// In both cases a file in the data directory prevents the next start, until somebody has decided which cluster to
+/// keep. Otherwise a supervisor would restart the node until the others happen to be down.
+///
+/// The other node is not authenticated. So only a cluster that has just begun, and has a single node, stops.
+/// Thread-safe.
+public final class ClusterConflict implements PeerAuthenticationListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterConflict.class);
+
+    private static final String FILE_NAME = "cluster.conflict";
+
+    /// For how long a cluster counts as new. All machines have started again by then.
+    private static final Duration NEW_CLUSTER_PERIOD = Duration.ofMinutes(10);
+
+    private final Path dataDir;
+    private final PeerAddresses peerAddresses;
+    private final boolean isNewCluster;
+    private final Clock clock;
+    private final long startNs;
+    private final CompletableFuture<String> detected = new CompletableFuture<>();
+
+    /// @param isNewCluster whether this process has begun the cluster
+    ClusterConflict(Path dataDir, PeerAddresses peerAddresses, boolean isNewCluster, Clock clock) {
+        this.dataDir = dataDir;
+        this.peerAddresses = peerAddresses;
+        this.isNewCluster = isNewCluster;
+        this.clock = clock;
+        this.startNs = clock.monotonicNs();
+    }
+
+    /// Refuses to start if an earlier process has found a conflict.
+    static void refuseIfUnresolved(Path dataDir) throws StartupException, IOException {
+        var file = file(dataDir);
+        if (Files.exists(file)) throw StartupException.of(Files.readString(file).strip());
+    }
+
+    /// This node has joined the other cluster.
+    static void resolve(Path dataDir) throws IOException {
+        Files.deleteIfExists(file(dataDir));
+    }
+
+    /// Prevents further starts.
+    ///
+    /// @param reason what each of them prints
+    static void store(Path dataDir, String reason) {
+        try {
+            Files.writeString(file(dataDir), reason + "\n");
+        } catch (IOException e) {
+            LOG.error("cannot write {}; do not start this node again before the conflict is resolved", dataDir, e);
+        }
+    }
+
+    static Path file(Path dataDir) {
+        return dataDir.resolve(FILE_NAME);
+    }
+
+    @Override
+    public void onAuthenticated(int nodeId, HostPort address) {
+        peerAddresses.update(nodeId, address);
+    }
+
+    @Override
+    public void onOtherCluster(PeerIdentity node) {
+        if (isNewAndAlone()) stop(node);
+    }
+
+    /// Whether this node has just begun its cluster, and no other one has joined.
+    boolean isNewAndAlone() {
+        return isNewCluster
+                && clock.monotonicNs() - startNs < NEW_CLUSTER_PERIOD.toNanos()
+                && peerAddresses.others().isEmpty();
+    }
+
+    /// Refuses to continue the start after a conflict.
+    public void refuseIfDetected() throws StartupException {
+        if (detected.isDone()) throw StartupException.of(detected.join());
+    }
+
+    /// Logs the reason and passes it on when this node must stop. For a node that has started: during the start,
+    /// [#refuseIfDetected] reports it.
+    public void whenDetected(Consumer<String> stop) {
+        var _ = detected.thenAccept(reason -> {
+            ("stopping: " + reason).lines().forEach(line -> LOG.error("{}", line));
+            stop.accept(reason);
+        });
+    }
+
+    /// Writes a file on the event loop of the connection. That is slow, but this node serves nobody after it.
+    private synchronized void stop(PeerIdentity other) {
+        if (detected.isDone()) return;
+        var reason = """
+                this node has begun a new cluster at an address of one that still exists: %s
+                  if the data of the missing node is in another directory: start it with --data DIR
+                  to replace the lost node of that cluster: move %s away, and start with --join %s --token TOKEN
+                  (`millrace cluster invite` prints the token, on the machine of node %d)
+                  to keep the new cluster, and what clients have written to it: delete %s, and choose another port with --listen""".formatted(describe(other), dataDir, other.clusterAddress(), other.nodeId(), file(dataDir));
+        store(dataDir, reason);
+        detected.complete(reason);
+    }
+
+    /// A node of another cluster, as it describes itself.
+    static String describe(PeerIdentity node) {
+        return "node %d of cluster %s, at %s, is looking for one of its nodes here"
+                .formatted(node.nodeId(), node.clusterId(), node.clusterAddress());
+    }
+}

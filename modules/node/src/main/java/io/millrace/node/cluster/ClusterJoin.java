@@ -1,0 +1,100 @@
+package io.millrace.node.cluster;
+
+import io.millrace.config.HostPort;
+import io.millrace.log.directory.NodeIdentity;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.model.Clock;
+import io.millrace.model.metrics.Metrics;
+import io.millrace.net.EventLoopGroup;
+import io.millrace.net.NetLimits;
+import io.millrace.node.startup.StartupException;
+import io.millrace.quorum.JoinResult;
+import io.millrace.rpc.ClusterKey;
+import io.millrace.rpc.PeerIdentity;
+import io.millrace.rpc.RpcChannelFactory;
+import java.time.Duration;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Joins a new node to a cluster: authenticates to a member with the cluster's key, and requests a node id.
+final class ClusterJoin {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
+
+    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
+    private static final long MIN_RETRY_DELAY_MS = 100;
+    private static final long MAX_RETRY_DELAY_MS = 1000;
+
+    private static final String ADDRESS_HINT =
+            "--join needs a node's address for other nodes, which it prints at startup (default port: 9093)";
+
+    /// No node connects to one that has no id yet.
+    private static final HostPort NO_ADDRESS = new HostPort("", 0);
+
+    /// @param identity the cluster's id, and the id that it assigned to this node
+    /// @param member   the member that responded
+    record Joined(NodeIdentity identity, PeerIdentity member) {}
+
+    private ClusterJoin() {}
+
+    /// Repeats the request until it is accepted, since the member may still be starting. The retry delay grows,
+    /// because a member logs every request that arrives at its client port by mistake.
+    ///
+    /// @throws StartupException when the cluster refuses this node for good, or does not accept it within two
+    /// minutes
+    static Joined join(HostPort memberAddress, ClusterKey key, Clock clock)
+            throws StartupException, InterruptedException {
+        try (var loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE)) {
+            var channels = channels(loops, key);
+            var directory = Uuid.randomUuid();
+            long startNs = clock.monotonicNs();
+            long loggedNs = startNs - LOG_INTERVAL.toNanos();
+            long retryMs = MIN_RETRY_DELAY_MS;
+            try (var channel = channels.openToAnyNode(memberAddress, "joining", loops.get(0))) {
+                while (true) {
+                    switch (JoinResult.requestNodeId(channel, directory, REQUEST_TIMEOUT)) {
+                        case JoinResult.Admitted(int id, var member) -> {
+                            checkAdvertisedAddress(memberAddress, member.clusterAddress());
+                            LOG.info("joined cluster {} as node {}", member.clusterId(), id);
+                            return new Joined(new NodeIdentity(member.clusterId(), id), member);
+                        }
+                        case JoinResult.Refused(boolean isFinal, var reason) -> {
+                            if (isFinal || clock.monotonicNs() - startNs > JOIN_TIMEOUT.toNanos())
+                                throw joinFailure(memberAddress, reason);
+                            if (clock.monotonicNs() - loggedNs >= LOG_INTERVAL.toNanos()) {
+                                loggedNs = clock.monotonicNs();
+                                LOG.info("waiting for the cluster at {}: {}. {}", memberAddress, reason, ADDRESS_HINT);
+                            }
+                            Thread.sleep(retryMs);
+                            retryMs = Math.min(2 * retryMs, MAX_RETRY_DELAY_MS);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    /// Channels of a node that does not belong to a cluster yet.
+    static RpcChannelFactory channels(EventLoopGroup loops, ClusterKey key) {
+        var self = new PeerIdentity(-1, "", NO_ADDRESS, ClusterLevel.NEWEST.number());
+        return new RpcChannelFactory(loops, key, () -> self);
+    }
+
+    /// Refuses to join a remote member that advertises a loopback address: this node could not connect to it
+    /// again.
+    private static void checkAdvertisedAddress(HostPort memberAddress, HostPort advertisedAddress)
+            throws StartupException {
+        if (memberAddress.isLoopback() || !advertisedAddress.isLoopback()) return;
+        throw StartupException.of(
+                "the node at %s advertises %s, which is reachable from its own machine only: restart it with --listen %s:9092 (it keeps its data), then start this node again"
+                        .formatted(memberAddress, advertisedAddress, memberAddress.host()));
+    }
+
+    private static StartupException joinFailure(HostPort memberAddress, String reason) {
+        return StartupException.of(
+                "cannot join the cluster at %s: %s. %s".formatted(memberAddress, reason, ADDRESS_HINT));
+    }
+}

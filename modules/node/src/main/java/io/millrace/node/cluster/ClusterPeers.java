@@ -1,0 +1,60 @@
+package io.millrace.node.cluster;
+
+import io.millrace.metadata.controller.ControllerCommand;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.model.Promise;
+import io.millrace.net.Loop;
+import io.millrace.quorum.PeerAddresses;
+import io.millrace.quorum.Quorum;
+import io.millrace.replica.Peers;
+import io.millrace.rpc.BrokerClient;
+import io.millrace.rpc.LeaderEndpoint;
+import io.millrace.rpc.RemoteBrokerClient;
+import io.millrace.rpc.RemoteLeaderEndpoint;
+import io.millrace.rpc.RpcChannel;
+import io.millrace.rpc.RpcChannelFactory;
+import java.time.Duration;
+
+/// Gives the partitions of this node access to the controller and to the other nodes.
+///
+/// @param channels  opens RPC channels to other nodes
+/// @param addresses the addresses of the other nodes
+/// @param follower  this node as a follower: its id, and the epoch of its registration
+public record ClusterPeers(
+        Quorum quorum, RpcChannelFactory channels, PeerAddresses addresses, RemoteLeaderEndpoint.Follower follower)
+        implements Peers {
+
+    private static final Duration QUORUM_CONTACT_TIMEOUT = Quorum.SESSION_TIMEOUT.dividedBy(2);
+
+    @Override
+    public Promise<ControllerResponse> sendCommand(ControllerCommand command, Loop loop) {
+        return quorum.submit(command, loop);
+    }
+
+    /// A single node is its own quorum, and may always acknowledge.
+    @Override
+    public boolean mayAcknowledge(long index) {
+        return quorum.peers().hadQuorumContactWithin(QUORUM_CONTACT_TIMEOUT, index)
+                || quorum.image().nodes().size() < 2;
+    }
+
+    @Override
+    public boolean isLost(int node) {
+        return quorum.peers().isLost(node);
+    }
+
+    @Override
+    public BrokerClient brokerClient(int node, Loop loop, String purpose) {
+        return new RemoteBrokerClient(channel(node, loop, purpose));
+    }
+
+    /// A channel to another node, for requests that are not Kafka's.
+    public RpcChannel channel(int node, Loop loop, String purpose) {
+        return channels.open(node, () -> addresses.addressOf(node), purpose, loop);
+    }
+
+    @Override
+    public LeaderEndpoint leaderEndpoint(int node, Loop loop, String purpose) {
+        return new RemoteLeaderEndpoint(channel(node, loop, purpose), () -> follower);
+    }
+}

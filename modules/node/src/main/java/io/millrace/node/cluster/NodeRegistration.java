@@ -1,0 +1,228 @@
+package io.millrace.node.cluster;
+
+import io.millrace.metadata.controller.ControllerCommand;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
+import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.controller.NodeCommand.FenceNode;
+import io.millrace.metadata.controller.NodeCommand.RegisterNode;
+import io.millrace.metadata.controller.NodeCommand.ResignNode;
+import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
+import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
+import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.LogDirStatus;
+import io.millrace.model.PartitionId;
+import io.millrace.net.Loop;
+import io.millrace.node.startup.BlockingLoopCall;
+import io.millrace.node.startup.StartupException;
+import io.millrace.quorum.Quorum;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The registration of this process with the controller: registers the node, activates it, and takes it out of
+/// service at shutdown. Each step blocks until the metadata contains the change.
+public final class NodeRegistration {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRegistration.class);
+
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+    private static final Duration CONTROLLED_SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
+
+    /// For how long this node still responds with the new leaders after it has handed over its partitions. Clients
+    /// then switch at once. A client whose connection is closed first waits, and then has to refresh its metadata.
+    private static final Duration REDIRECT_PERIOD = Duration.ofMillis(300);
+
+    /// A command has a limited size.
+    private static final int MAX_REPORTED_TOGETHER = 10_000;
+
+    private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Quorum quorum;
+    private final Loop loop;
+    private final int nodeId;
+    private final Uuid incarnation;
+    private boolean isFenced;
+
+    private NodeRegistration(Quorum quorum, Loop loop, RegisterNode node) {
+        this.quorum = quorum;
+        this.loop = loop;
+        this.nodeId = node.id();
+        this.incarnation = node.incarnation();
+    }
+
+    /// Registers this process with its endpoints, and starts to send heartbeats. The leader epochs of the node's
+    /// partitions are bumped. Waits for as long as the cluster has no controller.
+    ///
+    /// @param hasRack whether this process was started with a rack; otherwise the node keeps the one it had
+    /// @param logDir  the current status of the log directory
+    public static NodeRegistration register(
+            RegisterNode node, boolean hasRack, Supplier<LogDirStatus> logDir, Quorum quorum, Loop loop)
+            throws StartupException, InterruptedException {
+        var registration = new NodeRegistration(quorum, loop, node);
+        while (true) {
+            var image = quorum.image();
+            var command = (hasRack ? node : node.keepingRackIn(image)).replacingNodeIn(image);
+            var response = registration.submit(command, COMMAND_TIMEOUT);
+            if (!(response instanceof Refused(var code, var message))) {
+                ReachabilityCheck.warnAboutClients(node.id(), node.endpoints(), image);
+                break;
+            }
+            if (code == Errors.STALE_BROKER_EPOCH) {
+                // the metadata of this process does not contain its predecessor's registration yet
+                Thread.sleep(RETRY_DELAY);
+                continue;
+            }
+            if (code != Errors.NOT_CONTROLLER && code != Errors.REQUEST_TIMED_OUT)
+                throw StartupException.of(
+                        "the controller rejects the registration of this node: %s (%s)".formatted(message, code));
+            LOG.info("waiting for the metadata quorum: a majority of its voters must be running");
+        }
+        quorum.peers().startHeartbeats(node.incarnation(), logDir);
+        return registration;
+    }
+
+    /// Reports replicas whose records are gone. Returns when this node is neither in their ISR nor an eligible
+    /// leader.
+    ///
+    /// @return the partition epochs in which partitions lost their last complete replica with that
+    public Map<PartitionId, Integer> reportLoss(List<PartitionId> partitions)
+            throws StartupException, InterruptedException {
+        var before = quorum.image();
+        var lastComplete = new HashMap<PartitionId, Integer>();
+        for (int first = 0; first < partitions.size(); first += MAX_REPORTED_TOGETHER) {
+            int end = Math.min(partitions.size(), first + MAX_REPORTED_TOGETHER);
+            var command = new ReportLostReplicas(nodeId, incarnation, partitions.subList(first, end));
+            if (!(submitReport(command) instanceof IsrAltered(var results))) continue;
+            for (var result : results) {
+                var state = result.state();
+                if (state != null && wasLastComplete(before, result.partition(), state))
+                    lastComplete.put(result.partition(), state.partitionEpoch());
+            }
+        }
+        return lastComplete;
+    }
+
+    /// Whether this node had all committed records of a partition, and no other live node did. The report must be the
+    /// only change since `before`.
+    private boolean wasLastComplete(ClusterImage before, PartitionId partition, PartitionState after) {
+        return !after.hasLeader()
+                && before.partition(partition)
+                        .filter(state -> state.partitionEpoch() + 1 == after.partitionEpoch())
+                        .filter(state -> state.inSync().contains(nodeId)
+                                || state.eligibleLeaders().contains(nodeId))
+                        .isPresent();
+    }
+
+    /// Reports replicas whose log directory is there again.
+    ///
+    /// @param epochs what [#reportLoss] returned for them
+    public void reportReturn(Map<PartitionId, Integer> epochs) throws StartupException, InterruptedException {
+        var replicas = new ArrayList<ReturnedReplica>();
+        epochs.forEach((partition, epoch) -> replicas.add(new ReturnedReplica(partition, epoch)));
+        for (int first = 0; first < replicas.size(); first += MAX_REPORTED_TOGETHER) {
+            int end = Math.min(replicas.size(), first + MAX_REPORTED_TOGETHER);
+            submitReport(new ReportReturnedReplicas(nodeId, incarnation, replicas.subList(first, end)));
+        }
+    }
+
+    private ControllerResponse submitReport(ControllerCommand command) throws StartupException, InterruptedException {
+        while (true) {
+            var response = submit(command, COMMAND_TIMEOUT);
+            if (!(response instanceof Refused(var code, var message))) return response;
+            if (code != Errors.NOT_CONTROLLER && code != Errors.REQUEST_TIMED_OUT)
+                throw StartupException.of(
+                        "the controller rejects the report about a log directory: %s (%s)".formatted(message, code));
+            Thread.sleep(RETRY_DELAY);
+        }
+    }
+
+    /// Activates this node once it can serve clients. Returns when the metadata shows that it may lead.
+    public void activate() throws StartupException, InterruptedException {
+        quorum.peers().markReady();
+        awaitMetadata(
+                image -> image.node(nodeId).filter(node -> !node.isFenced()).isPresent(),
+                "the controller to activate this node");
+    }
+
+    /// Controlled shutdown: moves the leadership of partitions to other nodes, if there are any.
+    public void shutDownControlled() {
+        if (isAlone()) return;
+        quorum.peers().markNotReady();
+        try {
+            var response = submit(new ResignNode(nodeId, incarnation, true), CONTROLLED_SHUTDOWN_TIMEOUT);
+            LOG.info("{}", describeShutdown(response));
+            Thread.sleep(REDIRECT_PERIOD);
+        } catch (StartupException e) {
+            LOG.warn("shutting down without handing over the leadership of partitions: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static String describeShutdown(ControllerResponse response) {
+        if (!(response instanceof ControllerResponse.ShutdownProgress(int remaining)))
+            return "the controller refused to move the leadership of partitions to other nodes: " + response;
+        return remaining == 0
+                ? "other nodes lead all partitions now"
+                : "other nodes lead all partitions now, except %d without another replica in sync".formatted(remaining);
+    }
+
+    private boolean isAlone() {
+        return quorum.image().nodes().stream().noneMatch(node -> node.isActive() && node.id() != nodeId);
+    }
+
+    /// Fences this node while its partitions still follow their leaders, if there are other nodes. So producers
+    /// never wait for a replica that has stopped. The node must not serve clients any more.
+    public void leaveIsr() {
+        if (!isAlone()) fence();
+    }
+
+    /// Fences this node, unless that was done or attempted before. So the cluster need not wait for its session
+    /// timeout. The node must not serve clients any more.
+    public void fence() {
+        if (isFenced) return;
+        isFenced = true;
+        quorum.peers().markNotReady();
+        try {
+            submit(new FenceNode(nodeId, incarnation, "was stopped"), FENCE_TIMEOUT);
+        } catch (StartupException e) {
+            LOG.info(
+                    "the cluster does not know of this shutdown yet, and will notice it by itself: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    Uuid incarnation() {
+        return incarnation;
+    }
+
+    private void awaitMetadata(Predicate<ClusterImage> condition, String subject)
+            throws StartupException, InterruptedException {
+        long index = -1;
+        while (true) {
+            long lastIndex = index;
+            var image =
+                    BlockingLoopCall.await(loop, () -> quorum.imageAfter(lastIndex, loop), subject, COMMAND_TIMEOUT);
+            if (condition.test(image)) return;
+            index = image.index();
+        }
+    }
+
+    private ControllerResponse submit(ControllerCommand command, Duration timeout)
+            throws StartupException, InterruptedException {
+        return BlockingLoopCall.await(loop, () -> quorum.submit(command, loop), "the metadata quorum", timeout);
+    }
+}

@@ -1,0 +1,217 @@
+package io.millrace.node.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.broker.InProcessConnection;
+import io.millrace.http.rest.KafkaSession;
+import io.millrace.http.rest.Problem;
+import io.millrace.http.rest.UnansweredException;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.Clock;
+import io.millrace.node.cluster.ResponseWait;
+import io.millrace.rpc.KafkaFrames;
+import io.millrace.rpc.RpcResult;
+import io.millrace.rpc.UserRequest;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslAuthenticateResponseData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The session of one client of the HTTP port. Requests for this node go to its connection; others go to their
+/// nodes with the name of the user, whose rights are checked there.
+final class HttpSession implements KafkaSession, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HttpSession.class);
+
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(10);
+    private static final long CHECK_INTERVAL_NS = Duration.ofSeconds(1).toNanos();
+    private static final int SIZE_BYTES = Integer.BYTES;
+
+    /// Sends requests of users to other nodes.
+    @FunctionalInterface
+    interface UserRequests {
+        CompletableFuture<RpcResult> send(int node, UserRequest request, Duration timeout);
+    }
+
+    /// The cluster as all sessions see it.
+    ///
+    /// @param listener the listener whose addresses responses name
+    /// @param requests to other nodes; one that takes long delays no other
+    /// @param clock    tells when a session was used
+    record Cluster(int nodeId, String listener, Supplier<ClusterImage> image, UserRequests requests, Clock clock) {}
+
+    private final InProcessConnection connection;
+    private final Cluster cluster;
+    private volatile boolean isClosed;
+
+    /// When the connection was last found usable.
+    private volatile long checkedNs;
+
+    /// Written by the threads that use the session, and read by the one that closes idle sessions.
+    private volatile long lastUseNs;
+
+    HttpSession(InProcessConnection connection, Cluster cluster) {
+        this.connection = connection;
+        this.cluster = cluster;
+        this.lastUseNs = cluster.clock().monotonicNs();
+        this.checkedNs = lastUseNs;
+    }
+
+    /// Logs in with a mechanism that has one message.
+    void login(String mechanism, byte[] message) throws Problem, InterruptedException {
+        try {
+            var handshake = send(
+                    cluster.nodeId(),
+                    ApiKeys.SASL_HANDSHAKE,
+                    1,
+                    new SaslHandshakeRequestData().setMechanism(mechanism),
+                    SaslHandshakeResponseData.class,
+                    LOGIN_TIMEOUT);
+            if (handshake.errorCode() != Errors.NONE.code())
+                throw HttpSessions.unauthorized("this node accepts only " + handshake.mechanisms());
+            var response = send(
+                    cluster.nodeId(),
+                    ApiKeys.SASL_AUTHENTICATE,
+                    2,
+                    new SaslAuthenticateRequestData().setAuthBytes(message),
+                    SaslAuthenticateResponseData.class,
+                    LOGIN_TIMEOUT);
+            // a refused token has an error in its content only, and the client would confirm that
+            if (response.errorCode() != Errors.NONE.code() || response.authBytes().length > 0)
+                throw HttpSessions.unauthorized(
+                        response.authBytes().length > 0
+                                ? "the token was refused; the log of the node says why"
+                                : String.valueOf(response.errorMessage()));
+        } catch (UnansweredException e) {
+            throw Problem.of(
+                    503, "not available now", "the login could not be checked: " + e.getMessage(), "retry later");
+        }
+    }
+
+    /// When the last request was sent.
+    long lastUseNs() {
+        return lastUseNs;
+    }
+
+    /// Whether the client need not log in again. This is asked once a second: requests that go to other nodes do
+    /// not pass the connection, which would refuse them.
+    boolean isUsable(long nowNs) throws InterruptedException {
+        if (isClosed || nowNs - checkedNs < CHECK_INTERVAL_NS) return !isClosed;
+        try {
+            isClosed = !connection.isUsable(nowNs).get(LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            checkedNs = nowNs;
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("a session cannot be checked: the client logs in again", e);
+            isClosed = true;
+        }
+        return !isClosed;
+    }
+
+    @Override
+    public int nodeId() {
+        return cluster.nodeId();
+    }
+
+    @Override
+    public String user() throws InterruptedException {
+        try {
+            return principal().get().toString();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private CompletableFuture<KafkaPrincipal> principal() {
+        var principal = new CompletableFuture<KafkaPrincipal>();
+        connection.loop().execute(() -> principal.complete(connection.principal()));
+        return principal;
+    }
+
+    @Override
+    public InetAddress address() {
+        return connection.remoteAddress().getAddress();
+    }
+
+    @Override
+    public ClusterImage image() {
+        return cluster.image().get();
+    }
+
+    @Override
+    public <R extends ApiMessage> R send(
+            int node, ApiKeys api, int version, ApiMessage request, Class<R> type, Duration timeout)
+            throws UnansweredException, InterruptedException {
+        long nowNs = cluster.clock().monotonicNs();
+        lastUseNs = nowNs;
+        if (node != cluster.nodeId() && !isUsable(nowNs)) throw new UnansweredException("the login has ended");
+        var frame = KafkaFrames.encodeRequest(api, (short) version, CLIENT_ID, request)
+                .position(SIZE_BYTES)
+                .slice();
+        var response =
+                await(node, node == cluster.nodeId() ? connection.send(frame) : forward(node, frame, timeout), timeout);
+        return type.cast(
+                response.hasRemaining()
+                        ? KafkaFrames.decodeResponse(api, (short) version, response)
+                        : api.messageType.newResponse());
+    }
+
+    private CompletableFuture<ByteBuffer> forward(int node, ByteBuffer frame, Duration timeout) {
+        return principal().thenCompose(user -> {
+            var request = new UserRequest(
+                    user.getPrincipalType(),
+                    user.getName(),
+                    connection.remoteAddress().getAddress(),
+                    cluster.listener(),
+                    frame);
+            return cluster.requests().send(node, request, timeout).thenCompose(result -> contentOf(node, result));
+        });
+    }
+
+    private static CompletableFuture<ByteBuffer> contentOf(int node, RpcResult result) {
+        return switch (result) {
+            case RpcResult.Failed failed ->
+                CompletableFuture.failedFuture(new UnansweredException("node %d: %s".formatted(node, failed.reason())));
+            case RpcResult.Response answered -> {
+                var body = answered.body();
+                boolean isSuccess = body.get() == 1;
+                yield isSuccess
+                        ? CompletableFuture.completedFuture(body.slice())
+                        : CompletableFuture.failedFuture(
+                                new UnansweredException("node %d: %s".formatted(node, UTF_8.decode(body))));
+            }
+        };
+    }
+
+    private ByteBuffer await(int node, CompletableFuture<ByteBuffer> response, Duration timeout)
+            throws UnansweredException, InterruptedException {
+        try {
+            return new ResponseWait(cluster.nodeId(), cluster.image()).await(node, response, timeout);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnansweredException unanswered) throw unanswered;
+            isClosed = true; // the connection has closed: the next request logs in again
+            throw new UnansweredException(
+                    String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        connection.close();
+    }
+}

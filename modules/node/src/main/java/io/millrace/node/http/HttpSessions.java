@@ -1,0 +1,182 @@
+package io.millrace.node.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.broker.CertificateFrameHandler;
+import io.millrace.broker.InProcessConnection;
+import io.millrace.config.SaslSettings;
+import io.millrace.http.rest.KafkaSession;
+import io.millrace.http.rest.KafkaSessions;
+import io.millrace.http.rest.Problem;
+import io.millrace.model.Clock;
+import io.millrace.net.FrameHandler;
+import io.millrace.net.Loop;
+import java.net.InetAddress;
+import java.security.GeneralSecurityException;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/// The sessions of the clients of the HTTP port. Each has an [InProcessConnection], on which it logs in as a Kafka
+/// client does: a name and password with PLAIN, a bearer token with OAUTHBEARER.
+///
+/// A session is kept for further requests with the same credentials, of which only an HMAC is remembered.
+final class HttpSessions implements KafkaSessions {
+
+    private static final String HMAC = "HmacSHA256";
+    private static final int MAX_SESSIONS = 10_000;
+    private static final long MAX_IDLE_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /// How clients are recognised.
+    ///
+    /// @param logins       the requests of clients that log in
+    /// @param anonymous    those of other clients
+    /// @param allowsAnonymous whether clients from an address may stay anonymous
+    /// @param certificates the principal of a name in a certificate
+    record Handlers(
+            FrameHandler logins,
+            FrameHandler anonymous,
+            Predicate<InetAddress> allowsAnonymous,
+            Function<String, KafkaPrincipal> certificates) {}
+
+    /// @param credentials their HMAC; empty for anonymous clients
+    private record Key(InetAddress address, String credentials) {}
+
+    private final Handlers handlers;
+    private final HttpSession.Cluster cluster;
+    private final List<Loop> loops;
+    private final Clock clock;
+
+    /// Guarded by itself: creating one takes longer than using it.
+    private final Mac mac;
+
+    private final AtomicInteger opened = new AtomicInteger();
+
+    /// The least recently used one is the first. Guarded by itself.
+    private final Map<Key, HttpSession> sessions = new LinkedHashMap<>(16, 0.75f, true);
+
+    /// When idle sessions were closed last. Guarded by `sessions`.
+    private long lastRemovalNs;
+
+    /// @param hmacKey random bytes
+    HttpSessions(Handlers handlers, HttpSession.Cluster cluster, List<Loop> loops, Clock clock, byte[] hmacKey) {
+        this.handlers = handlers;
+        this.cluster = cluster;
+        this.loops = loops;
+        this.clock = clock;
+        try {
+            mac = Mac.getInstance(HMAC);
+            mac.init(new SecretKeySpec(hmacKey, HMAC));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK does not support " + HMAC, e);
+        }
+    }
+
+    @Override
+    public KafkaSession open(Credentials credentials) throws Problem, InterruptedException {
+        var address = credentials.address().getAddress();
+        var key = new Key(address, hmac(credentials));
+        long nowNs = clock.monotonicNs();
+        HttpSession kept;
+        synchronized (sessions) {
+            kept = sessions.get(key);
+        }
+        if (kept != null && kept.isUsable(nowNs)) return kept;
+        var session = login(credentials);
+        synchronized (sessions) {
+            var other = sessions.get(key);
+            if (other != null && other != kept) {
+                session.close(); // another request of this client has logged in meanwhile
+                return other;
+            }
+            sessions.put(key, session);
+            removeIdle();
+        }
+        return session;
+    }
+
+    /// Closes sessions that nothing uses. A request that waits, or a member of a group, uses its session now and
+    /// then.
+    private void removeIdle() {
+        long nowNs = clock.monotonicNs();
+        if (sessions.size() <= MAX_SESSIONS && nowNs - lastRemovalNs < MAX_IDLE_NS / 4) return;
+        lastRemovalNs = nowNs;
+        var all = sessions.values().iterator();
+        while (all.hasNext()) {
+            var session = all.next();
+            boolean isIdle = nowNs - session.lastUseNs() > MAX_IDLE_NS;
+            if (!isIdle && sessions.size() <= MAX_SESSIONS) continue;
+            session.close();
+            all.remove();
+        }
+    }
+
+    private HttpSession login(Credentials credentials) throws Problem, InterruptedException {
+        if (!credentials.isLogin()) return anonymous(credentials);
+        var authorization = credentials.authorization().split(" ", 2);
+        var secret = authorization.length == 2 ? authorization[1].trim() : "";
+        return switch (authorization[0].toLowerCase(Locale.ROOT)) {
+            case "basic" -> {
+                var session = connect(credentials, handlers.logins());
+                session.login(SaslSettings.PLAIN, ("\0" + decode(secret).replaceFirst(":", "\0")).getBytes(UTF_8));
+                yield session;
+            }
+            case "bearer" -> {
+                var session = connect(credentials, handlers.logins());
+                session.login(
+                        SaslSettings.OAUTHBEARER, ("n,,\u0001auth=Bearer " + secret + "\u0001\u0001").getBytes(UTF_8));
+                yield session;
+            }
+            default -> throw unauthorized("the scheme of the Authorization header is not supported");
+        };
+    }
+
+    private HttpSession anonymous(Credentials credentials) throws Problem {
+        if (!credentials.certificateName().isEmpty())
+            return connect(credentials, new CertificateFrameHandler(handlers.anonymous(), handlers.certificates()));
+        if (handlers.allowsAnonymous().test(credentials.address().getAddress()))
+            return connect(credentials, handlers.anonymous());
+        throw unauthorized("this cluster needs a login");
+    }
+
+    private HttpSession connect(Credentials credentials, FrameHandler handler) {
+        var loop = loops.get(Math.floorMod(opened.getAndIncrement(), loops.size()));
+        var client = new InProcessConnection.Client(
+                credentials.address(), credentials.certificateName(), cluster.listener());
+        return new HttpSession(InProcessConnection.open(handler, loop, client), cluster);
+    }
+
+    private static String decode(String base64) throws Problem {
+        try {
+            return new String(Base64.getDecoder().decode(base64), UTF_8);
+        } catch (IllegalArgumentException _) {
+            throw unauthorized("the Authorization header is not valid base64");
+        }
+    }
+
+    static Problem unauthorized(String detail) {
+        return Problem.of(
+                401,
+                "login required",
+                detail,
+                "send a name and password (curl --user NAME:PASSWORD) or a bearer token");
+    }
+
+    private String hmac(Credentials credentials) {
+        if (credentials.authorization().isEmpty()
+                && credentials.certificateName().isEmpty()) return "";
+        var text = (credentials.authorization() + "\n" + credentials.certificateName()).getBytes(UTF_8);
+        synchronized (mac) {
+            return Base64.getEncoder().encodeToString(mac.doFinal(text));
+        }
+    }
+}

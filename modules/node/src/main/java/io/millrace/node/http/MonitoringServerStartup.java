@@ -1,0 +1,112 @@
+package io.millrace.node.http;
+
+import io.millrace.config.HostPort;
+import io.millrace.config.TlsSettings;
+import io.millrace.http.MonitoringServer;
+import io.millrace.http.PrometheusMetrics;
+import io.millrace.http.rest.RestApi;
+import io.millrace.http.schemas.SchemaApi;
+import io.millrace.node.listener.KafkaListeners;
+import io.millrace.node.startup.NodeConfig;
+import io.millrace.node.startup.StartupException;
+import io.millrace.node.startup.StartupProgress;
+import io.millrace.node.tls.ListenerTls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/// Starts the [MonitoringServer] on a thread of its own, in parallel to the rest of the startup, which does not
+/// depend on it.
+public final class MonitoringServerStartup implements AutoCloseable {
+
+    /// The server, once it is open; empty if HTTP is turned off.
+    private final CompletableFuture<Optional<MonitoringServer>> serverFuture;
+
+    /// Null without TLS.
+    private final @Nullable ListenerTls tls;
+
+    private MonitoringServerStartup(
+            CompletableFuture<Optional<MonitoringServer>> serverFuture, @Nullable ListenerTls tls) {
+        this.serverFuture = serverFuture;
+        this.tls = tls;
+    }
+
+    /// Starts to open the server.
+    ///
+    /// @throws StartupException when the certificates are invalid, or when the address is in use, as far as that
+    ///     is known immediately
+    public static MonitoringServerStartup open(NodeConfig config, PrometheusMetrics metrics, StartupProgress progress)
+            throws StartupException {
+        var address = config.httpListener();
+        if (address.isEmpty())
+            return new MonitoringServerStartup(CompletableFuture.completedFuture(Optional.empty()), null);
+        checkFree(address.get());
+        var tls = TlsSettings.isHttpEncrypted(config.values())
+                ? ListenerTls.load(TlsSettings.HTTP, config.values())
+                : null;
+        var server = CompletableFuture.supplyAsync(
+                () -> Optional.of(open(address.get(), tls, metrics, progress)),
+                task -> Thread.ofPlatform().name("monitoring-startup").daemon().start(task));
+        return new MonitoringServerStartup(server, tls);
+    }
+
+    /// The TLS settings of the server; empty without TLS.
+    public Optional<ListenerTls> tls() {
+        return Optional.ofNullable(tls);
+    }
+
+    /// Serves the REST API, as soon as the server is open.
+    public void serve(RestApi api) {
+        var _ = serverFuture.thenAccept(server -> server.ifPresent(open -> open.serve(api)));
+    }
+
+    /// Serves the schema registry, as soon as the server is open.
+    public void serve(SchemaApi api) {
+        var _ = serverFuture.thenAccept(server -> server.ifPresent(open -> open.serve(api)));
+    }
+
+    private static void checkFree(HostPort address) throws StartupException {
+        try {
+            KafkaListeners.resolveFree(address);
+        } catch (IOException e) {
+            throw new StartupException(
+                    "cannot serve HTTP on %s (%s): is another program listening there? Choose another --http, or 'off'"
+                            .formatted(address, e.getMessage()),
+                    e);
+        }
+    }
+
+    private static MonitoringServer open(
+            HostPort address, @Nullable ListenerTls tls, PrometheusMetrics metrics, StartupProgress progress) {
+        try {
+            return MonitoringServer.open(
+                    address.host(), address.port(), tls == null ? null : tls::createEngine, metrics, progress);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    /// Waits until the server is open. Returns its URL; empty if HTTP is turned off.
+    public String url() throws StartupException, InterruptedException {
+        try {
+            return serverFuture
+                    .get()
+                    .map(server -> (tls == null ? "http://" : "https://") + KafkaListeners.format(server.address()))
+                    .orElse("");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UncheckedIOException io) {
+                throw new StartupException(String.valueOf(io.getMessage()), io);
+            }
+            throw new IllegalStateException("the monitoring server could not be started", e);
+        }
+    }
+
+    /// Closes the server as soon as it is open. Does nothing if it could not be opened.
+    @Override
+    public void close() {
+        var _ = serverFuture.thenAccept(server -> server.ifPresent(MonitoringServer::close));
+    }
+}

@@ -1,0 +1,131 @@
+package io.millrace.node.http;
+
+import io.millrace.broker.InProcessConnection;
+import io.millrace.http.rest.KafkaSession;
+import io.millrace.http.rest.UnansweredException;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.net.FrameHandler;
+import io.millrace.net.Loop;
+import io.millrace.node.cluster.ClusterPeers;
+import io.millrace.node.cluster.ResponseWait;
+import io.millrace.rpc.BrokerClient;
+import io.millrace.rpc.BrokerClient.Outcome;
+import io.millrace.rpc.KafkaFrames;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+
+/// Sends Kafka requests with the rights of this node, for one purpose. There is one connection to each other node,
+/// on which nothing else waits.
+final class NodeSession implements KafkaSession {
+
+    private static final int SIZE_BYTES = Integer.BYTES;
+
+    private final int nodeId;
+    private final String purpose;
+    private final FrameHandler handler;
+    private final ClusterPeers peers;
+    private final Loop loop;
+
+    /// By node. Belongs to the loop.
+    private final Map<Integer, BrokerClient> clients = new HashMap<>();
+
+    /// To this node. Replaced after a failure, which may have closed it, by the thread that finds out.
+    private volatile InProcessConnection connection;
+
+    /// @param purpose names the connections, for example in the log
+    /// @param handler handles the requests for this node
+    NodeSession(int nodeId, String purpose, FrameHandler handler, ClusterPeers peers, Loop loop) {
+        this.nodeId = nodeId;
+        this.purpose = purpose;
+        this.peers = peers;
+        this.loop = loop;
+        this.handler = handler;
+        this.connection = connect(handler, loop);
+    }
+
+    private static InProcessConnection connect(FrameHandler handler, Loop loop) {
+        var local = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        return InProcessConnection.open(handler, loop, new InProcessConnection.Client(local, "", ""));
+    }
+
+    private synchronized void replace(InProcessConnection failed) {
+        if (connection != failed) return;
+        failed.close();
+        connection = connect(handler, loop);
+    }
+
+    @Override
+    public int nodeId() {
+        return nodeId;
+    }
+
+    @Override
+    public String user() {
+        return "Node:" + nodeId;
+    }
+
+    @Override
+    public InetAddress address() {
+        return connection.remoteAddress().getAddress();
+    }
+
+    @Override
+    public ClusterImage image() {
+        return peers.quorum().image();
+    }
+
+    @Override
+    public <R extends ApiMessage> R send(
+            int node, ApiKeys api, int version, ApiMessage request, Class<R> type, Duration timeout)
+            throws UnansweredException, InterruptedException {
+        try {
+            var response = node == nodeId
+                    ? sendHere(api, (short) version, request)
+                    : sendTo(node, api, (short) version, request, timeout);
+            return type.cast(new ResponseWait(nodeId, this::image).await(node, response, timeout));
+        } catch (ExecutionException e) {
+            throw new UnansweredException("node %d: %s"
+                    .formatted(node, Objects.requireNonNull(e.getCause()).getMessage()));
+        }
+    }
+
+    private CompletableFuture<ApiMessage> sendHere(ApiKeys api, short version, ApiMessage request) {
+        var frame = KafkaFrames.encodeRequest(api, version, purpose, request)
+                .position(SIZE_BYTES)
+                .slice();
+        var used = connection;
+        return used.send(frame)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) replace(used);
+                })
+                .thenApply(response -> KafkaFrames.decodeResponse(api, version, response));
+    }
+
+    private CompletableFuture<ApiMessage> sendTo(
+            int node, ApiKeys api, short version, ApiMessage request, Duration timeout) {
+        var response = new CompletableFuture<ApiMessage>();
+        try {
+            loop.execute(() -> clients.computeIfAbsent(node, id -> peers.brokerClient(id, loop, purpose))
+                    .send(api, version, request, timeout)
+                    .thenAccept(outcome -> {
+                        switch (outcome) {
+                            case Outcome.Response(var message) -> response.complete(message);
+                            case Outcome.NoResponse(var reason) ->
+                                response.completeExceptionally(new UnansweredException(reason));
+                        }
+                    }));
+        } catch (RejectedExecutionException e) {
+            response.completeExceptionally(e); // this node is stopping
+        }
+        return response;
+    }
+}

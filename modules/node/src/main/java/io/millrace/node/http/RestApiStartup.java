@@ -1,0 +1,133 @@
+package io.millrace.node.http;
+
+import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.SaslSettings;
+import io.millrace.config.TlsSettings;
+import io.millrace.http.rest.KafkaSessions;
+import io.millrace.http.rest.MetricsSources;
+import io.millrace.http.rest.NodeFetches;
+import io.millrace.http.rest.RestApi;
+import io.millrace.http.rest.SampledMetrics;
+import io.millrace.http.schemas.SchemaApi;
+import io.millrace.http.schemas.SchemaAppends;
+import io.millrace.http.schemas.SchemaRecordDecoder;
+import io.millrace.http.schemas.SchemaStore;
+import io.millrace.model.Clock;
+import io.millrace.net.Loop;
+import io.millrace.node.cluster.ClusterPeers;
+import io.millrace.node.cluster.PeerChannelPool;
+import io.millrace.node.listener.CurrentLogins;
+import io.millrace.node.listener.KafkaListeners;
+import io.millrace.node.listener.ListenerLogins;
+import io.millrace.node.partition.BrokerRuntime;
+import io.millrace.node.startup.NodeConfig;
+import io.millrace.node.startup.StartupException;
+import io.millrace.node.startup.Version;
+import io.millrace.node.tls.ListenerTls;
+import io.millrace.node.token.SavedKeys;
+import io.millrace.request.login.PasswordChecks;
+import io.millrace.request.login.SaslLogin;
+import io.millrace.rpc.PeerApi;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+
+/// Connects the REST API and the schema registry with the broker of this node and with the other nodes.
+public final class RestApiStartup {
+
+    private static final String CHANNEL_PURPOSE = "http";
+
+    private final NodeConfig config;
+    private final BrokerRuntime broker;
+    private final ClusterPeers peers;
+    private final List<Loop> loops;
+    private final Clock clock;
+    private final Executor files;
+
+    /// @param files reads files and the keys of identity providers; not an event loop
+    public RestApiStartup(
+            NodeConfig config,
+            BrokerRuntime broker,
+            ClusterPeers peers,
+            List<Loop> loops,
+            Clock clock,
+            Executor files) {
+        this.config = config;
+        this.broker = broker;
+        this.peers = peers;
+        this.loops = loops;
+        this.clock = clock;
+        this.files = files;
+    }
+
+    /// @param tls     of the HTTP port, if it has any
+    /// @param values  the current settings of this node; called on any thread
+    /// @param hmacKey random bytes
+    public KafkaSessions sessions(
+            KafkaListeners listeners,
+            Optional<ListenerTls> tls,
+            Supplier<ConfigValues> values,
+            PasswordChecks checks,
+            byte[] hmacKey)
+            throws StartupException, InterruptedException {
+        var logins = ListenerLogins.read(config.values(), TlsSettings.HTTP, clock);
+        if (logins.keys() != null)
+            logins.keys().start(SavedKeys.ofListener(config.dataDir(), TlsSettings.HTTP), loops.getFirst(), files);
+        var current = new CurrentLogins(TlsSettings.HTTP, logins.settings(), values);
+        var handlers = new HttpSessions.Handlers(
+                broker.saslFrameHandlers().apply(() -> withPasswords(current.get()), checks),
+                broker.frameHandler(),
+                listeners::allowAnonymous,
+                name -> tls.map(settings -> settings.principal(name)).orElse(KafkaPrincipal.ANONYMOUS));
+        var channels = new PeerChannelPool((node, loop) -> peers.channel(node, loop, CHANNEL_PURPOSE), loops);
+        var cluster = new HttpSession.Cluster(
+                config.nodeId(),
+                listeners.firstName(),
+                peers.quorum()::image,
+                (node, request, timeout) -> channels.send(node, PeerApi.USER_REQUEST, request.encode(), timeout),
+                clock);
+        return new HttpSessions(handlers, cluster, loops, clock, hmacKey);
+    }
+
+    /// @param metrics what this node has measured
+    public RestApi restApi(KafkaSessions sessions, SampledMetrics metrics, SchemaStore schemas) {
+        var node = nodeSession("new records");
+        return new RestApi(
+                sessions,
+                (id, request, timeout) ->
+                        node.send(id, ApiKeys.FETCH, NodeFetches.VERSION, request, FetchResponseData.class, timeout),
+                new HttpMembers(peers, loops),
+                new MetricsSources(metrics, new HttpMetrics(peers, loops.getFirst())),
+                new SchemaRecordDecoder(schemas, AccessSettings.rules(config.values())),
+                config.maxHttpRequests());
+    }
+
+    /// @param appends appends to the topic of the registry
+    public SchemaStore schemaStore(SchemaAppends appends) {
+        return new SchemaStore(nodeSession("schemas"), appends, Version.current());
+    }
+
+    public SchemaApi schemaApi(KafkaSessions sessions, SchemaStore store) {
+        return new SchemaApi(sessions, store, AccessSettings.rules(config.values()));
+    }
+
+    private NodeSession nodeSession(String purpose) {
+        return new NodeSession(config.nodeId(), purpose, broker.nodeFrameHandler(), peers, loops.getFirst());
+    }
+
+    /// Clients of HTTP have no SCRAM: they send their password. It is encrypted, or local, unless the settings
+    /// allow more.
+    private static SaslLogin.Settings withPasswords(SaslLogin.Settings settings) {
+        Map<String, Duration> sessions = new LinkedHashMap<>(settings.sessions());
+        sessions.putIfAbsent(SaslSettings.PLAIN, Duration.ZERO);
+        return new SaslLogin.Settings(sessions, settings.passwords(), settings.tokens());
+    }
+}

@@ -1,0 +1,177 @@
+package io.millrace.node.partition;
+
+import io.millrace.broker.ApiTable;
+import io.millrace.broker.BrokerContext;
+import io.millrace.broker.KafkaFrameHandler;
+import io.millrace.broker.SaslFrameHandler;
+import io.millrace.broker.group.GroupCoordinator;
+import io.millrace.broker.security.ExpiredTokenDeletion;
+import io.millrace.broker.txn.TransactionCoordinator;
+import io.millrace.coordinator.group.GroupCoordinatorConfig;
+import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
+import io.millrace.coordinator.txn.TxnCoordinatorConfig;
+import io.millrace.log.directory.StoredPartition;
+import io.millrace.model.LoggerLevels;
+import io.millrace.model.PartitionId;
+import io.millrace.model.access.AccessRules;
+import io.millrace.net.FrameHandler;
+import io.millrace.net.Loop;
+import io.millrace.queue.delay.DelayRuntime;
+import io.millrace.queue.sharestate.ShareCoordinator;
+import io.millrace.quorum.BalanceContext;
+import io.millrace.quorum.Quorum;
+import io.millrace.replica.CompactionScheduler;
+import io.millrace.replica.ScrubScheduler;
+import io.millrace.replica.ShardContext;
+import io.millrace.replica.Shards;
+import io.millrace.request.DiskUsage;
+import io.millrace.request.EffectiveConfig;
+import io.millrace.request.NodeSettingsCheck;
+import io.millrace.request.login.DelegationTokenSecrets;
+import io.millrace.request.login.PasswordChecks;
+import io.millrace.request.login.SaslLogin;
+import io.millrace.rpc.PeerHandler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// The broker of this node: its partitions, the group, transaction and share coordinators, and the handlers for
+/// requests of Kafka clients and of followers.
+///
+/// @param shards                the partitions, by event loop
+/// @param groups                the group coordinator
+/// @param transactions          the transaction coordinator
+/// @param shares                the share coordinator
+/// @param delays                delivers records later
+/// @param frameHandler          handles Kafka requests
+/// @param nodeFrameHandler      the same for other nodes, which access control does not limit
+/// @param saslFrameHandlers     creates a handler for a listener where clients must log in
+/// @param durableOffsetsHandler receives the durable offsets that followers report
+public record BrokerRuntime(
+        Shards shards,
+        GroupCoordinator groups,
+        TransactionCoordinator transactions,
+        ShareCoordinator shares,
+        DelayRuntime delays,
+        FrameHandler frameHandler,
+        FrameHandler nodeFrameHandler,
+        BiFunction<Supplier<SaslLogin.Settings>, PasswordChecks, FrameHandler> saslFrameHandlers,
+        PeerHandler durableOffsetsHandler) {
+
+    private static final long OLD_COPIES_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /// The settings of the broker.
+    ///
+    /// @param groups                 settings of the group coordinator
+    /// @param transactions           settings of the transaction coordinator
+    /// @param shares                 settings of the share coordinator
+    /// @param retentionCheckInterval the interval of retention checks
+    /// @param requestLimits          limits on single requests
+    /// @param logDirs                the current state of each log directory
+    /// @param accessRules            limit what clients may do; null if there is no access control
+    /// @param tokenSecrets           the secrets of delegation tokens
+    /// @param loggerLevels           the levels of this process's loggers
+    /// @param settingsCheck          checks changes of this node's settings
+    /// @param idGenerator            generates a new unique id on each call
+    public record Config(
+            GroupCoordinatorConfig groups,
+            TxnCoordinatorConfig transactions,
+            ShareCoordinatorConfig shares,
+            Duration retentionCheckInterval,
+            BrokerContext.RequestLimits requestLimits,
+            @Nullable AccessRules accessRules,
+            DelegationTokenSecrets tokenSecrets,
+            Supplier<List<DiskUsage>> logDirs,
+            LoggerLevels loggerLevels,
+            NodeSettingsCheck settingsCheck,
+            Supplier<Uuid> idGenerator) {}
+
+    /// Creates the broker on these event loops and starts its background tasks. From then on it follows the
+    /// cluster metadata, in later iterations of the loops. Does not block.
+    ///
+    /// @param context of a process that is registered with the cluster
+    public static BrokerRuntime start(
+            List<Loop> loops, ShardContext context, Quorum quorum, EffectiveConfig configs, Config config) {
+        var shards = PartitionTasks.createShards(loops, context);
+        var transactions = new TransactionCoordinator(context, shards, config.transactions());
+        var shares = new ShareCoordinator(context, shards, config.shares());
+        var delays = new DelayRuntime(context, shards, quorum, configs, config.idGenerator());
+        var groups = new GroupCoordinator(context, shards, config.groups(), shares.stateStore());
+        var apis = new ApiTable(new BrokerContext(
+                context,
+                shards,
+                quorum,
+                groups,
+                transactions,
+                shares,
+                configs,
+                config.logDirs(),
+                config.requestLimits(),
+                config.accessRules(),
+                config.tokenSecrets(),
+                config.loggerLevels(),
+                config.settingsCheck(),
+                config.idGenerator()));
+        var handler = new KafkaFrameHandler(apis, shards, context.clock(), context.metrics());
+        shards.setLocalClient(handler::localClient);
+        PartitionTasks.followMetadata(shards, quorum, (shard, before) -> {
+            groups.onMetadataUpdate(shard, before);
+            transactions.onMetadataUpdate(shard);
+            shares.onMetadataUpdate(shard);
+            delays.onMetadataUpdate(shard);
+        });
+        PartitionTasks.startRetention(shards, config.retentionCheckInterval());
+        PartitionTasks.startIdleFlush(shards);
+        new ExpiredTokenDeletion(quorum, configs, context.clock(), loops.getFirst()).start();
+        for (var directory : context.logDirectories().all()) {
+            new CompactionScheduler(shards, context, directory).start();
+            new ScrubScheduler(shards, context, directory).start();
+        }
+        return new BrokerRuntime(
+                shards,
+                groups,
+                transactions,
+                shares,
+                delays,
+                handler,
+                handler.forNodes(),
+                (logins, checks) ->
+                        new SaslFrameHandler(handler, logins, checks, config.tokenSecrets(), shards, context),
+                apis.durableOffsetsHandler());
+    }
+
+    /// Lets this node balance the cluster and measure disk quotas while it is the controller, and tell other
+    /// controllers what its replicas cost.
+    ///
+    /// @param planning runs plans outside the event loops
+    public void startBalancing(ShardContext context, Quorum quorum, EffectiveConfig configs, Executor planning) {
+        var loads = new ReplicaLoads(shards, context.logDirectories(), context.clock());
+        quorum.peers().startBalancing(new BalanceContext(configs::serverValues, planning, loads, context.metrics()));
+    }
+
+    /// Runs `callback`, on any of the loops, when each partition that the newest metadata image assigns to this
+    /// node is open or has failed to open. Then searches the log directories for stray partitions.
+    public void onPartitionsOpen(ShardContext context, Quorum quorum, Runnable callback) {
+        PartitionTasks.onPartitionsOpen(shards, quorum, () -> {
+            callback.run();
+            var first = shards.all().getFirst();
+            StrayPartitions.cleanUp(
+                    context.logDirectories(),
+                    quorum::image,
+                    context.nodeId(),
+                    this::deleteIfMoved,
+                    task -> Shards.execute(first, () -> first.loop().schedule(OLD_COPIES_INTERVAL_NS, task)));
+        });
+    }
+
+    private void deleteIfMoved(StoredPartition stray) {
+        var id = new PartitionId(stray.topicId(), stray.partition());
+        var shard = shards.owner(id.topicId(), id.index());
+        Shards.execute(shard, () -> shard.deleteIfMoved(id, stray.topic()));
+    }
+}

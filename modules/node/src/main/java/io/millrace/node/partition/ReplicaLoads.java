@@ -1,0 +1,102 @@
+package io.millrace.node.partition;
+
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.metadata.balance.NodeLoad;
+import io.millrace.metadata.balance.PartitionLoad;
+import io.millrace.model.Clock;
+import io.millrace.model.LogDirStatus;
+import io.millrace.model.PartitionId;
+import io.millrace.quorum.BalanceContext;
+import io.millrace.replica.Shard;
+import io.millrace.replica.Shards;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/// Measures what the replicas of this node cost: their sizes, and the traffic of those that it leads.
+final class ReplicaLoads implements BalanceContext.LoadMeter {
+
+    private final LogDirectories logDirectories;
+    private final List<ShardLoads> shards;
+
+    ReplicaLoads(Shards shards, LogDirectories logDirectories, Clock clock) {
+        this.logDirectories = logDirectories;
+        this.shards =
+                shards.all().stream().map(shard -> new ShardLoads(shard, clock)).toList();
+    }
+
+    @Override
+    public void measure(Executor loop, Consumer<NodeLoad> callback) {
+        var partitions = new HashMap<PartitionId, PartitionLoad>();
+        int[] remaining = {shards.size()};
+        for (var shard : shards) {
+            Shards.execute(shard.shard, () -> {
+                var loads = shard.measure();
+                loop.execute(() -> {
+                    partitions.putAll(loads);
+                    if (--remaining[0] == 0) callback.accept(nodeLoad(partitions));
+                });
+            });
+        }
+    }
+
+    private NodeLoad nodeLoad(Map<PartitionId, PartitionLoad> partitions) {
+        long totalBytes = 0;
+        long spareBytes = 0;
+        for (var directory : logDirectories.all()) {
+            if (directory.status().state() == LogDirStatus.State.FAILED) continue;
+            totalBytes += directory.space().totalBytes();
+            spareBytes += directory.space().spareBytes();
+        }
+        return new NodeLoad(totalBytes, spareBytes, partitions);
+    }
+
+    /// The partitions of one event loop. Runs on that loop.
+    private static final class ShardLoads {
+
+        /// Traffic is measured over at least this time. Calls in between return the previous rates.
+        private static final long MIN_PERIOD_NS = Duration.ofSeconds(10).toNanos();
+
+        private final Shard shard;
+        private final Clock clock;
+        private long measuredNs;
+        private Map<PartitionId, LeaderTraffic> traffic = Map.of();
+
+        ShardLoads(Shard shard, Clock clock) {
+            this.shard = shard;
+            this.clock = clock;
+            this.measuredNs = clock.monotonicNs();
+        }
+
+        Map<PartitionId, PartitionLoad> measure() {
+            long periodNs = clock.monotonicNs() - measuredNs;
+            if (periodNs >= MIN_PERIOD_NS) updateRates(periodNs);
+            var loads = new HashMap<PartitionId, PartitionLoad>();
+            for (var partition : shard.partitions()) {
+                var led = trafficOf(partition.id()).average();
+                loads.put(
+                        partition.id(),
+                        new PartitionLoad(partition.metrics().sizeBytes(), led, !partition.takesRecords()));
+            }
+            return loads;
+        }
+
+        private void updateRates(long periodNs) {
+            var updated = new HashMap<PartitionId, LeaderTraffic>();
+            for (var partition : shard.partitions()) {
+                var metrics = partition.metrics();
+                var now = new LeaderTraffic.Counters(metrics.trafficBytes(), metrics.requests(), partition.isLeader());
+                updated.put(partition.id(), trafficOf(partition.id()).after(now, periodNs));
+            }
+            measuredNs += periodNs;
+            traffic = updated;
+        }
+
+        private LeaderTraffic trafficOf(PartitionId partition) {
+            return traffic.getOrDefault(partition, LeaderTraffic.UNKNOWN);
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.millrace.node.startup;
+
+import io.millrace.certificate.CertificateAuthority;
+import io.millrace.certificate.CertifiedKey;
+import io.millrace.certificate.SecretFile;
+import io.millrace.metadata.controller.AccessCommand.AlterScramCredentials;
+import io.millrace.metadata.controller.AccessCommand.ScramChange;
+import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.controller.ControllerResponse.ScramAltered;
+import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.ScramCredential;
+import io.millrace.metadata.image.ScramUser;
+import io.millrace.net.Loop;
+import io.millrace.quorum.Quorum;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+
+/// The first user of a cluster, without which nobody could log in and create others. Its files in the data
+/// directory have what clients need to log in as this user.
+///
+/// @param dataDir         the data directory of this node
+/// @param files           where the files are
+/// @param areUsersLimited whether other users may only do what ACLs allow
+public record Administrator(Path dataDir, SettingsFiles files, boolean areUsersLimited) {
+
+    /// Where the files for logging in as the administrator are.
+    public enum SettingsFiles {
+        /// This start has created the user and the files.
+        NEW,
+        /// An earlier start of this node has created them.
+        HERE,
+        /// On the node that has started the cluster.
+        ELSEWHERE,
+        /// This node has started the cluster, and does not have them: somebody else has created the user, or they
+        /// were deleted.
+        MISSING
+    }
+
+    public static final String NAME = "admin";
+
+    private static final String MECHANISM = ScramMechanism.SCRAM_SHA_512.mechanismName();
+    private static final int ITERATIONS = 8_192;
+    private static final int PASSWORD_BYTES = 18;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /// The settings for Java clients and for `--command-config`; a relative path if they are not on this node.
+    public Path javaSettings() {
+        return switch (files) {
+            case NEW, HERE -> javaSettings(dataDir);
+            case ELSEWHERE, MISSING -> javaSettings(Path.of(""));
+        };
+    }
+
+    private static Path javaSettings(Path directory) {
+        return directory.resolve("admin.properties");
+    }
+
+    /// The settings for librdkafka.
+    public Path librdkafkaSettings() {
+        return dataDir.resolve("admin.conf");
+    }
+
+    /// The certificate of the cluster's authority, which clients trust.
+    public Path authority() {
+        return authority(dataDir);
+    }
+
+    private static Path authority(Path directory) {
+        return directory.resolve("ca.pem");
+    }
+
+    /// Creates the user, if this node has started the cluster and that has no administrator.
+    ///
+    /// @param address         where clients connect
+    /// @param areUsersLimited whether this node has access control
+    /// @throws StartupException when the cluster cannot have users yet
+    public static Administrator createIfNecessary(
+            Path dataDir, ClusterKeyFile keyFile, Endpoint address, boolean areUsersLimited, Quorum quorum, Loop loop)
+            throws StartupException, InterruptedException {
+        boolean exists = quorum.image().accessControl().scramCredentials().keySet().stream()
+                .anyMatch(user -> user.name().equals(NAME));
+        var authority = CertificateAuthority.ofCluster(keyFile.key().token());
+        if (!isMissing(dataDir, keyFile.isFirstNode(), exists)) {
+            var existing = new Administrator(dataDir, find(dataDir, keyFile.isFirstNode()), areUsersLimited);
+            existing.writeAuthority(authority);
+            return existing;
+        }
+        var created = new Administrator(dataDir, SettingsFiles.NEW, areUsersLimited);
+        var password = randomPassword();
+        try {
+            created.writeSettings(address, authority, password);
+        } catch (IOException e) {
+            throw DataDirSetup.startupException(dataDir, e);
+        }
+        var command = new AlterScramCredentials(
+                List.of(new ScramChange(new ScramUser(NAME, MECHANISM), credential(password))));
+        var response = BlockingLoopCall.await(loop, () -> quorum.submit(command, loop), "the metadata quorum", TIMEOUT);
+        return switch (response) {
+            case ScramAltered _ -> {
+                created.writeAuthority(authority);
+                yield created;
+            }
+            case Refused refused ->
+                throw StartupException.of(
+                        "clients cannot log in: %s For that, start this node with --listen 127.0.0.1:9092 once"
+                                .formatted(refused.message()));
+            default -> throw new IllegalStateException("unexpected response of the controller: " + response);
+        };
+    }
+
+    /// Whether the user has to be created. An administrator who was deleted does not come back.
+    ///
+    /// @param isFirstNode whether the node has started the cluster
+    /// @param exists      whether the cluster has this user
+    static boolean isMissing(Path dataDir, boolean isFirstNode, boolean exists) {
+        return isFirstNode && !exists && !Files.exists(authority(dataDir));
+    }
+
+    /// Finds the files of a user that this start has not created.
+    static SettingsFiles find(Path dataDir, boolean isFirstNode) {
+        if (Files.exists(javaSettings(dataDir))) return SettingsFiles.HERE;
+        return isFirstNode ? SettingsFiles.MISSING : SettingsFiles.ELSEWHERE;
+    }
+
+    /// Writes the certificate of the authority, which all clients need, unless it is there. That happens after the
+    /// user was created: the file shows this later, also when the user was deleted.
+    private void writeAuthority(CertificateAuthority issuer) throws StartupException {
+        if (Files.exists(authority())) return;
+        try {
+            SecretFile.write(authority(), CertifiedKey.toPem(issuer.certificate()));
+        } catch (IOException e) {
+            throw DataDirSetup.startupException(dataDir, e);
+        }
+    }
+
+    private static String randomPassword() {
+        var bytes = new byte[PASSWORD_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().encodeToString(bytes);
+    }
+
+    private static ScramCredential credential(String password) {
+        try {
+            var credential = new ScramFormatter(ScramMechanism.SCRAM_SHA_512).generateCredential(password, ITERATIONS);
+            return ScramCredential.of(
+                    credential.salt(), credential.storedKey(), credential.serverKey(), credential.iterations());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK does not support " + MECHANISM, e);
+        }
+    }
+
+    private void writeSettings(Endpoint address, CertificateAuthority authority, String password) throws IOException {
+        var servers = address.host().contains(":")
+                ? "[%s]:%d".formatted(address.host(), address.port())
+                : address.host() + ":" + address.port();
+        var certificate = CertifiedKey.toPem(authority.certificate());
+        SecretFile.write(javaSettings(), """
+                # Java clients log in with these settings as the administrator of the cluster: keep them secret.
+                bootstrap.servers=%s
+                security.protocol=SASL_SSL
+                sasl.mechanism=%s
+                sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required \\
+                  username="%s" password="%s";
+                ssl.truststore.type=PEM
+                ssl.truststore.certificates=%s
+                """.formatted(
+                        servers, MECHANISM, NAME, password, certificate.strip().replace("\n", "\\n\\\n  ")));
+        SecretFile.write(librdkafkaSettings(), """
+                # librdkafka logs in with these settings as the administrator of the cluster: keep them secret.
+                bootstrap.servers=%s
+                security.protocol=sasl_ssl
+                sasl.mechanism=PLAIN
+                sasl.username=%s
+                sasl.password=%s
+                ssl.ca.location=%s
+                """.formatted(servers, NAME, password, authority()));
+    }
+}

@@ -1,0 +1,40 @@
+package io.millrace.node.startup;
+
+import io.millrace.config.PropertyFileText;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/// Reads the settings files that `--config` names.
+public final class SettingsFile {
+
+    private SettingsFile() {}
+
+    /// Reads the whole file.
+    ///
+    /// @throws StartupException when it cannot be read, with the reason
+    public static String read(Path file) throws StartupException {
+        var subject = "--config: " + file.toAbsolutePath().normalize();
+        try {
+            if (Files.isDirectory(file)) throw StartupException.usage(subject + " is a directory, not a file");
+            if (Files.size(file) > PropertyFileText.MAX_BYTES) {
+                throw StartupException.usage(subject + " is larger than 1 MiB; it does not seem to be a settings file");
+            }
+            return PropertyFileText.decode(Files.readAllBytes(file))
+                    .orElseThrow(() ->
+                            StartupException.usage(subject + " is not text; it does not seem to be a settings file"));
+        } catch (IOException e) {
+            throw StartupException.usage(subject + " " + reason(e), e);
+        }
+    }
+
+    private static String reason(IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException _ -> "does not exist";
+            case AccessDeniedException _ -> "may not be read by user " + System.getProperty("user.name");
+            default -> "cannot be read: " + failure.getMessage();
+        };
+    }
+}

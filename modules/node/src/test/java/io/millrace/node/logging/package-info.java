@@ -1,0 +1,5 @@
+/// Tests of `node.logging`.
+@NullMarked
+package io.millrace.node.logging;
+
+import org.jspecify.annotations.NullMarked;

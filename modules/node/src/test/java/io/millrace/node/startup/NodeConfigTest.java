@@ -1,0 +1,74 @@
+package io.millrace.node.startup;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.StartupConfigReader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class NodeConfigTest {
+
+    private static final List<String> SAMPLES = List.of(
+            Long.toString(Long.MIN_VALUE),
+            "-1",
+            "0",
+            "0.5",
+            "1",
+            "1024",
+            "1048576",
+            Integer.toString(Integer.MAX_VALUE),
+            Long.toString(Long.MAX_VALUE));
+
+    @Test
+    void theDecompressionLimitIsTheSetting() {
+        assertEquals(64 << 20, NodeConfig.of(Map.of()).maxDecompressedBytes());
+        assertEquals(
+                1000,
+                NodeConfig.of(Map.of("max.decompressed.message.bytes", "1000")).maxDecompressedBytes());
+    }
+
+    @Test
+    void aNegativeNumberMeansNoLimitAsInKafka() {
+        var limits = NodeConfig.of(Map.of("connections.max.idle.ms", "-1", "queued.max.request.bytes", "-1"))
+                .netLimits();
+        assertTrue(limits.idleTimeout().compareTo(Duration.ofDays(365)) > 0, "idle connections stay open");
+        assertEquals(Long.MAX_VALUE, limits.maxRequestBytesTotal());
+    }
+
+    /// A value is either refused when the configuration is read, with a sentence, or a node can run with it.
+    @Test
+    void aNodeCanRunWithEveryAcceptedValue() {
+        var tried = new ArrayList<String>();
+        for (var key : ServerSettings.ALL) {
+            if (key.type() == ConfigKey.Type.STRING || key.type() == ConfigKey.Type.LIST) continue;
+            for (var sample : SAMPLES) {
+                var assignment = key.name() + "=" + sample;
+                var read = new StartupConfigReader()
+                        .addAssignments(List.of(assignment))
+                        .read(new KafkaConfigProviders());
+                if (!read.problems().isEmpty()) continue;
+                tried.add(assignment);
+                assertDoesNotThrow(() -> readAll(NodeConfig.of(read.texts())), assignment);
+            }
+        }
+        assertTrue(tried.size() > 100, () -> "accepted: " + tried);
+    }
+
+    private static void readAll(NodeConfig config) {
+        config.netLimits();
+        config.requestLimits();
+        config.groupConfig();
+        config.transactionConfig();
+        assertTrue(config.maxOpenLogFiles() > 0);
+        assertTrue(config.retentionCheckInterval().toNanos() > 0);
+        assertTrue(config.loopCount() > 0);
+        assertTrue(config.netLimits().idleTimeout().toNanos() > 0);
+    }
+}

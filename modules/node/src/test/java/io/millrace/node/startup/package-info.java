@@ -1,0 +1,5 @@
+/// Tests of `node.startup`.
+@NullMarked
+package io.millrace.node.startup;
+
+import org.jspecify.annotations.NullMarked;
