@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.config.ConfigValues;
-import io.millrace.coordinator.group.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.log.directory.LogDirDependencies;

@@ -1,9 +1,9 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.GroupResponse.Done;
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.ShareGroupCommand.AddShareState;
+import io.millrace.coordinator.group.state.GroupResponse.Done;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore;

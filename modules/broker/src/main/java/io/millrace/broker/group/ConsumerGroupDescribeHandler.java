@@ -1,11 +1,11 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.GroupCommand.DescribeConsumers;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.ConsumersDescribed;
-import io.millrace.coordinator.group.GroupResponse.DescribedConsumer;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupCommand.DescribeConsumers;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.ConsumersDescribed;
+import io.millrace.coordinator.group.state.GroupResponse.DescribedConsumer;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AuthorizedOperations;

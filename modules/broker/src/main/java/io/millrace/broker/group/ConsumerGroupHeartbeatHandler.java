@@ -1,14 +1,14 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.ConsumerGroupMember;
-import io.millrace.coordinator.group.GroupCommand.Client;
-import io.millrace.coordinator.group.GroupCommand.ConsumerGroupHeartbeat;
-import io.millrace.coordinator.group.GroupCommand.MemberRef;
-import io.millrace.coordinator.group.GroupCommand.MemberUpdate;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.HeartbeatAccepted;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.ConsumerGroupMember;
+import io.millrace.coordinator.group.state.GroupCommand.Client;
+import io.millrace.coordinator.group.state.GroupCommand.ConsumerGroupHeartbeat;
+import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
+import io.millrace.coordinator.group.state.GroupCommand.MemberUpdate;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.HeartbeatAccepted;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;

@@ -1,8 +1,8 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.GroupResponse.ShareOffsetsDeleted;
-import io.millrace.coordinator.group.ShareGroupCommand.DeleteShareOffsets;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupResponse.ShareOffsetsDeleted;
+import io.millrace.coordinator.group.state.ShareGroupCommand.DeleteShareOffsets;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;

@@ -1,9 +1,9 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand.Describe;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.Described;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupCommand.Describe;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Described;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AuthorizedOperations;

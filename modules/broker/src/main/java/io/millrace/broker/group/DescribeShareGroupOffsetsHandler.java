@@ -1,9 +1,9 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.GroupResponse.ShareStateFound;
-import io.millrace.coordinator.group.ShareGroupCommand.FindShareState;
-import io.millrace.coordinator.group.StatePartitions;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupResponse.ShareStateFound;
+import io.millrace.coordinator.group.state.ShareGroupCommand.FindShareState;
+import io.millrace.coordinator.group.state.StatePartitions;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.PartitionId;

@@ -1,8 +1,8 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard;
 import java.util.List;

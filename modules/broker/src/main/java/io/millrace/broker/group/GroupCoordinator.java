@@ -1,15 +1,15 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand;
-import io.millrace.coordinator.group.GroupCommand.PositionQuery;
-import io.millrace.coordinator.group.GroupCoordinatorConfig;
-import io.millrace.coordinator.group.GroupRecord;
-import io.millrace.coordinator.group.GroupRecord.OffsetCommitted;
-import io.millrace.coordinator.group.GroupRecord.OffsetPending;
-import io.millrace.coordinator.group.GroupRecord.TransactionEnded;
-import io.millrace.coordinator.group.GroupRecordTimes;
-import io.millrace.coordinator.group.GroupResponse;
 import io.millrace.coordinator.group.GroupStateMachine;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupRecord;
+import io.millrace.coordinator.group.state.GroupRecord.OffsetCommitted;
+import io.millrace.coordinator.group.state.GroupRecord.OffsetPending;
+import io.millrace.coordinator.group.state.GroupRecord.TransactionEnded;
+import io.millrace.coordinator.group.state.GroupRecordTimes;
+import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;

@@ -1,7 +1,7 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.ConsumerGroupRecord.Assignment;
+import io.millrace.coordinator.group.state.ConsumerGroupRecord.Assignment;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;

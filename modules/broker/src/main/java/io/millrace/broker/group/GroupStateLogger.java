@@ -1,14 +1,14 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.ClassicGroupState;
-import io.millrace.coordinator.group.ConsumerGroupRecord.GroupMetadata;
-import io.millrace.coordinator.group.ConsumerGroupRecord.TargetAssignmentMetadata;
-import io.millrace.coordinator.group.GroupRecord;
-import io.millrace.coordinator.group.GroupRecord.GroupDeleted;
-import io.millrace.coordinator.group.GroupRecord.GroupStored;
-import io.millrace.coordinator.group.GroupRecord.StateChanged;
-import io.millrace.coordinator.group.ShareGroupRecord.ShareGroupMetadata;
-import io.millrace.coordinator.group.ShareGroupRecord.ShareGroupTargetAssignmentMetadata;
+import io.millrace.coordinator.group.state.ClassicGroupState;
+import io.millrace.coordinator.group.state.ConsumerGroupRecord.GroupMetadata;
+import io.millrace.coordinator.group.state.ConsumerGroupRecord.TargetAssignmentMetadata;
+import io.millrace.coordinator.group.state.GroupRecord;
+import io.millrace.coordinator.group.state.GroupRecord.GroupDeleted;
+import io.millrace.coordinator.group.state.GroupRecord.GroupStored;
+import io.millrace.coordinator.group.state.GroupRecord.StateChanged;
+import io.millrace.coordinator.group.state.ShareGroupRecord.ShareGroupMetadata;
+import io.millrace.coordinator.group.state.ShareGroupRecord.ShareGroupTargetAssignmentMetadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,11 +1,11 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.GroupCommand;
-import io.millrace.coordinator.group.GroupTask;
 import io.millrace.coordinator.group.GroupTaskRunner;
-import io.millrace.coordinator.group.ShareGroupCommand.ShareStateCreated;
-import io.millrace.coordinator.group.ShareGroupCommand.ShareStateDeleted;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupTask;
+import io.millrace.coordinator.group.state.ShareGroupCommand.ShareStateCreated;
+import io.millrace.coordinator.group.state.ShareGroupCommand.ShareStateDeleted;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;

@@ -1,16 +1,16 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.AssignmentProtocol;
-import io.millrace.coordinator.group.GroupCommand.Client;
-import io.millrace.coordinator.group.GroupCommand.Join;
-import io.millrace.coordinator.group.GroupCommand.JoinDetails;
-import io.millrace.coordinator.group.GroupCommand.JoinOptions;
-import io.millrace.coordinator.group.GroupCommand.MemberRef;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.JoinRefused;
-import io.millrace.coordinator.group.GroupResponse.Joined;
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.OpaqueBytes;
+import io.millrace.coordinator.group.state.AssignmentProtocol;
+import io.millrace.coordinator.group.state.GroupCommand.Client;
+import io.millrace.coordinator.group.state.GroupCommand.Join;
+import io.millrace.coordinator.group.state.GroupCommand.JoinDetails;
+import io.millrace.coordinator.group.state.GroupCommand.JoinOptions;
+import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.JoinRefused;
+import io.millrace.coordinator.group.state.GroupResponse.Joined;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;

@@ -1,10 +1,10 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand.Leave;
-import io.millrace.coordinator.group.GroupCommand.MemberRef;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.Left;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupCommand.Leave;
+import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Left;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;

@@ -1,9 +1,9 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand.OffsetToCommit;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.Committed;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupCommand.OffsetToCommit;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Committed;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.metadata.image.Topic;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;

@@ -1,7 +1,7 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand.CommitOffsets;
-import io.millrace.coordinator.group.GroupCommand.MemberRef;
+import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
+import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;

@@ -1,10 +1,10 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand.DeleteOffsets;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.OffsetsDeleted;
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.TopicPartitions;
+import io.millrace.coordinator.group.state.GroupCommand.DeleteOffsets;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.OffsetsDeleted;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;

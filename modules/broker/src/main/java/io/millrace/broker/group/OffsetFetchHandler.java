@@ -1,13 +1,13 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.CommittedOffset;
-import io.millrace.coordinator.group.GroupCommand.FetchOffsets;
-import io.millrace.coordinator.group.GroupCommand.MemberEpoch;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.FetchedOffset;
-import io.millrace.coordinator.group.GroupResponse.OffsetsFetched;
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.TopicPartitions;
+import io.millrace.coordinator.group.state.CommittedOffset;
+import io.millrace.coordinator.group.state.GroupCommand.FetchOffsets;
+import io.millrace.coordinator.group.state.GroupCommand.MemberEpoch;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
+import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;

@@ -1,11 +1,11 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.GroupResponse.ShareGroupDescribed;
-import io.millrace.coordinator.group.ShareGroupCommand.DescribeShareGroup;
-import io.millrace.coordinator.group.ShareGroupMember;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupResponse.ShareGroupDescribed;
+import io.millrace.coordinator.group.state.ShareGroupCommand.DescribeShareGroup;
+import io.millrace.coordinator.group.state.ShareGroupMember;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AuthorizedOperations;

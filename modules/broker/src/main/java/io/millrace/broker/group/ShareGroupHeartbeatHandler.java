@@ -1,11 +1,11 @@
 package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.GroupCommand.Client;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.HeartbeatAccepted;
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.ShareGroupCommand.ShareGroupHeartbeat;
+import io.millrace.coordinator.group.state.GroupCommand.Client;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.HeartbeatAccepted;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.ShareGroupCommand.ShareGroupHeartbeat;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;

@@ -1,11 +1,11 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand.MemberRef;
-import io.millrace.coordinator.group.GroupCommand.Sync;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.GroupResponse.Synced;
-import io.millrace.coordinator.group.OpaqueBytes;
+import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
+import io.millrace.coordinator.group.state.GroupCommand.Sync;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupResponse.Synced;
+import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;

@@ -1,9 +1,9 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand.CommitOffsets;
-import io.millrace.coordinator.group.GroupCommand.MemberRef;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
+import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;

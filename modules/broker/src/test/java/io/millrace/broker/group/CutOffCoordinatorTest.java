@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.config.TopicSettings;
-import io.millrace.coordinator.group.GroupCommand;
-import io.millrace.coordinator.group.GroupCoordinatorConfig;
-import io.millrace.coordinator.group.GroupResponse;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;

@@ -8,7 +8,7 @@ import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.TestConnection;
 import io.millrace.broker.TestFrame;
 import io.millrace.broker.TestRequests;
-import io.millrace.coordinator.group.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordBatch;

@@ -1,14 +1,14 @@
 package io.millrace.broker.group;
 
-import io.millrace.coordinator.group.GroupCommand;
-import io.millrace.coordinator.group.GroupCoordinatorConfig;
-import io.millrace.coordinator.group.GroupRecord;
-import io.millrace.coordinator.group.GroupResponse;
 import io.millrace.coordinator.group.GroupStateMachine;
-import io.millrace.coordinator.group.GroupTask;
 import io.millrace.coordinator.group.GroupTaskRunner;
-import io.millrace.coordinator.group.ShareGroupCommand.ShareStateCreated;
-import io.millrace.coordinator.group.ShareGroupCommand.ShareStateDeleted;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupRecord;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupTask;
+import io.millrace.coordinator.group.state.ShareGroupCommand.ShareStateCreated;
+import io.millrace.coordinator.group.state.ShareGroupCommand.ShareStateDeleted;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.model.statemachine.Effect;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.GroupTask;
-import io.millrace.coordinator.group.ShareGroupCommand.ShareStateCreated;
+import io.millrace.coordinator.group.state.GroupTask;
+import io.millrace.coordinator.group.state.ShareGroupCommand.ShareStateCreated;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;

@@ -14,7 +14,7 @@ import io.millrace.broker.fetch.FetchHandler;
 import io.millrace.broker.fetch.ListOffsetsHandler;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.produce.ProduceHandler;
-import io.millrace.coordinator.group.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.disk.FileSlice;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;

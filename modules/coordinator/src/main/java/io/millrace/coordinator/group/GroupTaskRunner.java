@@ -1,6 +1,9 @@
 package io.millrace.coordinator.group;
 
-import io.millrace.coordinator.group.ConsumerGroupMember.ResolvedRegex;
+import io.millrace.coordinator.group.consumer.RegexSubscriptionRules;
+import io.millrace.coordinator.group.state.ConsumerGroupMember.ResolvedRegex;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupTask;
 import java.util.LinkedHashMap;
 
 /// Runs the computations of groups. Thread-safe: tasks are immutable.

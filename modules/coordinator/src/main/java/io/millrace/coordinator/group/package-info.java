@@ -12,23 +12,10 @@
 ///   responses.
 /// - **Thread** that of its host; nothing is shared.
 ///
-/// Read [GroupStateMachine] first: it chooses the rules for each command.
-///
-/// - state machine: [GroupCommand], [GroupRecord], [ConsumerGroupRecord], [GroupResponse],
-///   [GroupCoordinatorConfig], [TimerKeys]
-/// - classic groups: [ClassicGroup], [ClassicGroupMember], [ClassicGroupState], [ClassicGroupUpdate],
-///   [RebalanceRules], [JoinGroupRules], [SyncGroupRules], [HeartbeatRules], [LeaveGroupRules]
-/// - groups in which the server assigns partitions: [ServerAssignedGroup], [ServerAssignedGroupUpdate],
-///   [TargetAssignmentRules], [GroupTask]
-/// - consumer groups: [ConsumerGroup], [ConsumerGroupMember], [ConsumerGroupUpdate], [ConsumerHeartbeatRules],
-///   [ConsumerHeartbeatValidation], [ReconciliationRules], [RegexSubscriptionRules], [ConsumerLeaveRules]
-/// - share groups: [ShareGroup], [ShareGroupMember], [ShareGroupRecord], [ShareGroupUpdate], [ShareGroupCommand],
-///   [ShareGroupRules], [ShareHeartbeatRules], [ShareStateRules], [StatePartitions]
-/// - both protocols in one group: [ProtocolMigrationRules], [ClassicProtocolAdapter], [ConsumerProtocolCodec]
-/// - offsets: [GroupOffsets], [PendingTxnOffsets], [OpenTransactions], [OffsetCommitRules], [OffsetFetchRules],
-///   [OffsetDeletionRules], [OffsetExpirationRules], [GroupPositionRules]
-/// - cluster metadata: [ClusterView], [TopicMetadataHash]
-/// - other rules: [GroupLoadRules], [GroupDescriptions], [RecordSizeLimits]
+/// Read [GroupStateMachine] first: it chooses the rules for each command. The package `state` has the groups, and
+/// the commands, records and responses. The rules are in `classic`, `consumer`, `share` and `offset`. Rules for
+/// several protocols are here: [ProtocolMigrationRules], [ClassicProtocolAdapter], [ConsumerLeaveRules] and
+/// [GroupLoadRules].
 @NullMarked
 package io.millrace.coordinator.group;
 

@@ -4,9 +4,13 @@ import static io.millrace.coordinator.group.GroupStateMachineHost.bytes;
 import static io.millrace.coordinator.group.GroupStateMachineHost.memberRef;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.coordinator.group.GroupResponse.Described;
-import io.millrace.coordinator.group.GroupResponse.Done;
-import io.millrace.coordinator.group.GroupResponse.Synced;
+import io.millrace.coordinator.group.state.ClusterView;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Described;
+import io.millrace.coordinator.group.state.GroupResponse.Done;
+import io.millrace.coordinator.group.state.GroupResponse.Synced;
 import org.junit.jupiter.api.Test;
 
 class GroupLoadRulesTest {

@@ -5,6 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.millrace.coordinator.group.state.AssignmentProtocol;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupRecord;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupTask;
+import io.millrace.coordinator.group.state.OpaqueBytes;
+import io.millrace.coordinator.group.state.ShareGroupCommand;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.Ephemeral;
 import java.nio.charset.StandardCharsets;
@@ -24,23 +32,23 @@ import org.jspecify.annotations.Nullable;
 /// token.
 ///
 /// Every decision is made twice and must be equal: deciding does not change state.
-final class GroupStateMachineHost {
+public final class GroupStateMachineHost {
 
-    static final String GROUP = "orders";
-    static final int SESSION_MS = 10_000;
-    static final int REBALANCE_MS = 30_000;
+    public static final String GROUP = "orders";
+    public static final int SESSION_MS = 10_000;
+    public static final int REBALANCE_MS = 30_000;
 
-    record Timer(long atMs, long order, GroupCommand command) {}
+    public record Timer(long atMs, long order, GroupCommand command) {}
 
-    final GroupStateMachine stateMachine;
-    final List<GroupRecord> log = new ArrayList<>();
-    final Map<String, Timer> timers = new HashMap<>();
+    public final GroupStateMachine stateMachine;
+    public final List<GroupRecord> log = new ArrayList<>();
+    public final Map<String, Timer> timers = new HashMap<>();
 
     /// Background tasks that have not run yet.
-    final ArrayDeque<GroupTask> tasks = new ArrayDeque<>();
+    public final ArrayDeque<GroupTask> tasks = new ArrayDeque<>();
 
     /// What the share coordinators answer.
-    Errors stateDeletionCode = Errors.NONE;
+    public Errors stateDeletionCode = Errors.NONE;
 
     private final Map<Long, GroupResponse> responses = new HashMap<>();
     private long nowMs = 1_700_000_000_000L;
@@ -48,49 +56,49 @@ final class GroupStateMachineHost {
     private long order;
     private long lastId;
 
-    GroupStateMachineHost() {
+    public GroupStateMachineHost() {
         this(GroupCoordinatorConfig.defaults());
     }
 
-    GroupStateMachineHost(GroupCoordinatorConfig config) {
+    public GroupStateMachineHost(GroupCoordinatorConfig config) {
         stateMachine = new GroupStateMachine(config);
     }
 
-    long nowMs() {
+    public long nowMs() {
         return nowMs;
     }
 
     /// Sends a command, and returns its token; the response may come later.
-    long send(LongFunction<GroupCommand> command) {
+    public long send(LongFunction<GroupCommand> command) {
         long token = nextToken++;
         submit(command.apply(token));
         return token;
     }
 
     /// Sends a command that is answered at once.
-    GroupResponse call(LongFunction<GroupCommand> command) {
+    public GroupResponse call(LongFunction<GroupCommand> command) {
         return response(send(command));
     }
 
-    <A extends GroupResponse> A call(Class<A> as, LongFunction<GroupCommand> command) {
+    public <A extends GroupResponse> A call(Class<A> as, LongFunction<GroupCommand> command) {
         return assertInstanceOf(as, call(command));
     }
 
-    GroupResponse response(long token) {
+    public GroupResponse response(long token) {
         var response = responses.get(token);
         assertNotNull(response, "still waiting");
         return response;
     }
 
-    <A extends GroupResponse> A response(Class<A> as, long token) {
+    public <A extends GroupResponse> A response(Class<A> as, long token) {
         return assertInstanceOf(as, response(token));
     }
 
-    boolean isWaiting(long token) {
+    public boolean isWaiting(long token) {
         return !responses.containsKey(token);
     }
 
-    void submit(GroupCommand command) {
+    public void submit(GroupCommand command) {
         var decision = stateMachine.decide(command, nowMs);
         assertEquals(decision, stateMachine.decide(command, nowMs), "deciding changed something");
         for (var record : decision.records()) {
@@ -111,14 +119,14 @@ final class GroupStateMachineHost {
     }
 
     /// Appends the marker that ends a producer's transaction.
-    void endTransaction(long producerId, boolean isCommit) {
+    public void endTransaction(long producerId, boolean isCommit) {
         var ended = new GroupRecord.TransactionEnded(producerId, isCommit);
         stateMachine.apply(ended);
         log.add(ended);
     }
 
     /// Runs all pending background tasks.
-    void runTasks() {
+    public void runTasks() {
         while (!tasks.isEmpty()) {
             submit(
                     switch (tasks.remove()) {
@@ -139,7 +147,7 @@ final class GroupStateMachineHost {
     }
 
     /// Advances the clock and fires timers in their order.
-    void advance(long ms) {
+    public void advance(long ms) {
         long untilMs = nowMs + ms;
         while (fireNextTimer(untilMs)) {}
         nowMs = untilMs;
@@ -159,7 +167,7 @@ final class GroupStateMachineHost {
     }
 
     /// The next coordinator, restored from the log.
-    GroupStateMachineHost successor(GroupCoordinatorConfig config) {
+    public GroupStateMachineHost successor(GroupCoordinatorConfig config) {
         var next = new GroupStateMachineHost(config);
         next.nowMs = nowMs;
         next.nextToken = nextToken;
@@ -171,30 +179,30 @@ final class GroupStateMachineHost {
 
     // Commands:
 
-    static GroupCommand.MemberRef memberRef(String memberId) {
+    public static GroupCommand.MemberRef memberRef(String memberId) {
         return new GroupCommand.MemberRef(memberId, null);
     }
 
-    static GroupCommand.MemberRef memberRef(String memberId, @Nullable String instanceId) {
+    public static GroupCommand.MemberRef memberRef(String memberId, @Nullable String instanceId) {
         return new GroupCommand.MemberRef(memberId, instanceId);
     }
 
-    static GroupCommand.JoinOptions options(String... protocols) {
+    public static GroupCommand.JoinOptions options(String... protocols) {
         var list = IntStream.range(0, protocols.length)
                 .mapToObj(i -> new AssignmentProtocol(protocols[i], bytes("says " + protocols[i])))
                 .toList();
         return new GroupCommand.JoinOptions(SESSION_MS, REBALANCE_MS, "consumer", list);
     }
 
-    static OpaqueBytes bytes(String text) {
+    public static OpaqueBytes bytes(String text) {
         return OpaqueBytes.of(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    LongFunction<GroupCommand> join(GroupCommand.MemberRef memberRef, GroupCommand.JoinOptions options) {
+    public LongFunction<GroupCommand> join(GroupCommand.MemberRef memberRef, GroupCommand.JoinOptions options) {
         return join(memberRef, options, true, true);
     }
 
-    LongFunction<GroupCommand> join(
+    public LongFunction<GroupCommand> join(
             GroupCommand.MemberRef memberRef,
             GroupCommand.JoinOptions options,
             boolean mustReturnWithId,
@@ -204,42 +212,42 @@ final class GroupStateMachineHost {
         return token -> new GroupCommand.Join(token, GROUP, memberRef, client, options, joiner);
     }
 
-    static LongFunction<GroupCommand> sync(GroupCommand.MemberRef memberRef, int generation) {
+    public static LongFunction<GroupCommand> sync(GroupCommand.MemberRef memberRef, int generation) {
         return sync(memberRef, generation, Map.of());
     }
 
-    static LongFunction<GroupCommand> sync(
+    public static LongFunction<GroupCommand> sync(
             GroupCommand.MemberRef memberRef, int generation, Map<String, OpaqueBytes> assignments) {
         return token -> new GroupCommand.Sync(token, GROUP, generation, memberRef, "consumer", null, assignments);
     }
 
-    static LongFunction<GroupCommand> heartbeat(GroupCommand.MemberRef memberRef, int generation) {
+    public static LongFunction<GroupCommand> heartbeat(GroupCommand.MemberRef memberRef, int generation) {
         return token -> new GroupCommand.Heartbeat(token, GROUP, generation, memberRef);
     }
 
-    static LongFunction<GroupCommand> leave(GroupCommand.MemberRef... members) {
+    public static LongFunction<GroupCommand> leave(GroupCommand.MemberRef... members) {
         return token -> new GroupCommand.Leave(token, GROUP, List.of(members));
     }
 
-    static LongFunction<GroupCommand> describe() {
+    public static LongFunction<GroupCommand> describe() {
         return token -> new GroupCommand.Describe(token, GROUP);
     }
 
-    String state() {
+    public String state() {
         return call(GroupResponse.Described.class, describe()).state();
     }
 
     // Common steps:
 
     /// Requests an id for a new dynamic member.
-    String newMemberId() {
+    public String newMemberId() {
         var refused = call(GroupResponse.JoinRefused.class, join(memberRef(""), options("range")));
         assertEquals(Errors.MEMBER_ID_REQUIRED, refused.code());
         return refused.memberId();
     }
 
     /// Creates a stable group of `count` members; the first one leads. Each has its own id as assignment.
-    List<String> stableGroupOf(int count) {
+    public List<String> stableGroupOf(int count) {
         var ids = IntStream.range(0, count).mapToObj(_ -> newMemberId()).toList();
         var tokens = ids.stream()
                 .map(id -> send(join(memberRef(id), options("range", "roundrobin"))))

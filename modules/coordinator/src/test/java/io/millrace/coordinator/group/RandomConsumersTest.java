@@ -2,8 +2,14 @@ package io.millrace.coordinator.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.coordinator.group.GroupResponse.ConsumersDescribed;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.ClusterView;
+import io.millrace.coordinator.group.state.ConsumerGroupMember;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupRecord;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.ConsumersDescribed;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.statemachine.Effect.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,9 +3,13 @@ package io.millrace.coordinator.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.coordinator.group.GroupResponse.Described;
-import io.millrace.coordinator.group.GroupResponse.OffsetsFetched;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.ClusterView;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Described;
+import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.statemachine.Effect.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;

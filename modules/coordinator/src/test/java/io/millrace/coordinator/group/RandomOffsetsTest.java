@@ -2,10 +2,14 @@ package io.millrace.coordinator.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.coordinator.group.GroupCommand.CommitOffsets;
-import io.millrace.coordinator.group.GroupCommand.FetchOffsets;
-import io.millrace.coordinator.group.GroupCommand.OffsetToCommit;
-import io.millrace.coordinator.group.GroupResponse.OffsetsFetched;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
+import io.millrace.coordinator.group.state.GroupCommand.FetchOffsets;
+import io.millrace.coordinator.group.state.GroupCommand.OffsetToCommit;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
+import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,10 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.coordinator.group.GroupResponse.JoinRefused;
-import io.millrace.coordinator.group.GroupResponse.Joined;
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.GroupResponse.Synced;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.JoinRefused;
+import io.millrace.coordinator.group.state.GroupResponse.Joined;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupResponse.Synced;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;

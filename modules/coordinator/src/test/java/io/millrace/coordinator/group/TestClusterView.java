@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group;
 
 import io.millrace.coordinator.assign.GroupSpec;
+import io.millrace.coordinator.group.state.ClusterView;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -10,12 +11,12 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable [ClusterView] for tests.
-record TestClusterView(long version, Map<String, Topic> topics, Times times) implements ClusterView {
+public record TestClusterView(long version, Map<String, Topic> topics, Times times) implements ClusterView {
 
-    static final TestClusterView NOTHING = new TestClusterView(1, Map.of(), Times.UNSET);
+    public static final TestClusterView NOTHING = new TestClusterView(1, Map.of(), Times.UNSET);
 
     /// Creates a topic or changes its number of partitions; 0 deletes it.
-    TestClusterView with(String name, int partitions) {
+    public TestClusterView with(String name, int partitions) {
         return with(name, partitions, List.of());
     }
 
@@ -27,18 +28,18 @@ record TestClusterView(long version, Map<String, Topic> topics, Times times) imp
         return new TestClusterView(version + 1, next, times);
     }
 
-    TestClusterView withView(String name, int partitions) {
+    public TestClusterView withView(String name, int partitions) {
         var next = new TreeMap<>(topics);
         var spec = new GroupSpec.Topic(partitions, List.of());
         next.put(name, new Topic(name, new Uuid(name.hashCode(), version), spec, true));
         return new TestClusterView(version + 1, next, times);
     }
 
-    TestClusterView with(Times now) {
+    public TestClusterView with(Times now) {
         return new TestClusterView(version + 1, topics, now);
     }
 
-    Uuid id(String name) {
+    public Uuid id(String name) {
         var topic = topics.get(name);
         if (topic == null) throw new IllegalArgumentException(name);
         return topic.id();

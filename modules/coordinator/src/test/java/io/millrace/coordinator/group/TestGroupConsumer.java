@@ -1,40 +1,41 @@
 package io.millrace.coordinator.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.GroupCommand.ConsumerGroupHeartbeat;
-import io.millrace.coordinator.group.GroupCommand.MemberRef;
-import io.millrace.coordinator.group.GroupCommand.MemberUpdate;
-import io.millrace.coordinator.group.GroupResponse.HeartbeatAccepted;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.ConsumerGroupMember;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCommand.ConsumerGroupHeartbeat;
+import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
+import io.millrace.coordinator.group.state.GroupCommand.MemberUpdate;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.HeartbeatAccepted;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// A consumer group client for tests. It sends a full heartbeat when it joins or has missed a response, then only
 /// changes. It revokes partitions at once and confirms that with its next heartbeat.
-final class TestGroupConsumer {
+public final class TestGroupConsumer {
 
     final @Nullable String instanceId;
-    String memberId;
+    public String memberId;
     Set<String> topics;
-    String pattern = "";
+    public String pattern = "";
 
-    @Nullable
-    String assignor;
+    public @Nullable String assignor;
 
-    @Nullable
-    String rack;
+    public @Nullable String rack;
 
-    int epoch = ConsumerGroupMember.JOIN_GROUP_EPOCH;
+    public int epoch = ConsumerGroupMember.JOIN_GROUP_EPOCH;
 
     /// The partitions it owns.
-    PartitionSet owned = PartitionSet.EMPTY;
+    public PartitionSet owned = PartitionSet.EMPTY;
 
     /// Number of its connection; it opens a new one when a response is missing.
     private long connection;
 
     /// Whether the next heartbeat must be a full one.
-    boolean needsFullHeartbeat = true;
+    public boolean needsFullHeartbeat = true;
 
     /// Whether the next heartbeat contains its partitions.
     private boolean hasChangedPartitions;
@@ -45,15 +46,15 @@ final class TestGroupConsumer {
         this.topics = topics;
     }
 
-    TestGroupConsumer(String memberId, String... topics) {
+    public TestGroupConsumer(String memberId, String... topics) {
         this(memberId, null, Set.of(topics));
     }
 
-    static TestGroupConsumer staticMember(String instanceId, String memberId, String... topics) {
+    public static TestGroupConsumer staticMember(String instanceId, String memberId, String... topics) {
         return new TestGroupConsumer(memberId, instanceId, Set.of(topics));
     }
 
-    ConsumerGroupHeartbeat request(long token) {
+    public ConsumerGroupHeartbeat request(long token) {
         return request(token, epoch);
     }
 
@@ -75,23 +76,23 @@ final class TestGroupConsumer {
                 memberUpdate);
     }
 
-    MemberRef memberRef() {
+    public MemberRef memberRef() {
         return new MemberRef(memberId, instanceId);
     }
 
     /// Sends a heartbeat and applies the response; returns its error, or `NONE`.
-    Errors heartbeat(GroupStateMachineHost shard) {
+    public Errors heartbeat(GroupStateMachineHost shard) {
         return onResponse(shard.call(this::request));
     }
 
     /// Sends a heartbeat whose response is lost.
-    void heartbeatWithLostResponse(GroupStateMachineHost shard) {
+    public void heartbeatWithLostResponse(GroupStateMachineHost shard) {
         shard.call(this::request);
         reconnect();
     }
 
     /// The response timed out.
-    void reconnect() {
+    public void reconnect() {
         connection++;
         needsFullHeartbeat = true;
     }
@@ -113,7 +114,7 @@ final class TestGroupConsumer {
     }
 
     /// Changes the subscription; the next heartbeat contains it.
-    void subscribe(String... now) {
+    public void subscribe(String... now) {
         topics = Set.of(now);
         needsFullHeartbeat = true;
     }
@@ -124,7 +125,7 @@ final class TestGroupConsumer {
         needsFullHeartbeat = true;
     }
 
-    void leave(GroupStateMachineHost shard, int leaveEpoch) {
+    public void leave(GroupStateMachineHost shard, int leaveEpoch) {
         onResponse(shard.call(token -> request(token, leaveEpoch)));
         abandon();
     }

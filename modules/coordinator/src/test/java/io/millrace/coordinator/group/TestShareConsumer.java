@@ -1,30 +1,33 @@
 package io.millrace.coordinator.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.GroupResponse.HeartbeatAccepted;
-import io.millrace.coordinator.group.GroupResponse.Refused;
-import io.millrace.coordinator.group.ShareGroupCommand.ShareGroupHeartbeat;
+import io.millrace.coordinator.group.state.ConsumerGroupMember;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.HeartbeatAccepted;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.ShareGroupCommand.ShareGroupHeartbeat;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /// A member of a share group for tests. It sends its subscription when it joins, has changed it or has missed a
 /// response.
-final class TestShareConsumer {
+public final class TestShareConsumer {
 
     final String memberId;
     Set<String> topics;
-    int epoch = ConsumerGroupMember.JOIN_GROUP_EPOCH;
+    public int epoch = ConsumerGroupMember.JOIN_GROUP_EPOCH;
     /// The partitions that it reads.
-    PartitionSet assigned = PartitionSet.EMPTY;
+    public PartitionSet assigned = PartitionSet.EMPTY;
 
     private boolean needsFullHeartbeat = true;
 
-    TestShareConsumer(String memberId, String... topics) {
+    public TestShareConsumer(String memberId, String... topics) {
         this.memberId = memberId;
         this.topics = Set.of(topics);
     }
 
-    ShareGroupHeartbeat request(long token) {
+    public ShareGroupHeartbeat request(long token) {
         return request(token, epoch);
     }
 
@@ -40,22 +43,22 @@ final class TestShareConsumer {
     }
 
     /// Sends a heartbeat and applies the response; returns its error, or `NONE`.
-    Errors heartbeat(GroupStateMachineHost shard) {
+    public Errors heartbeat(GroupStateMachineHost shard) {
         return onResponse(shard.call(this::request));
     }
 
-    void heartbeatWithLostResponse(GroupStateMachineHost shard) {
+    public void heartbeatWithLostResponse(GroupStateMachineHost shard) {
         shard.call(this::request);
         needsFullHeartbeat = true;
     }
 
-    Errors leave(GroupStateMachineHost shard) {
+    public Errors leave(GroupStateMachineHost shard) {
         var code = onResponse(shard.call(token -> request(token, ConsumerGroupMember.LEAVE_GROUP_EPOCH)));
         rejoin();
         return code;
     }
 
-    void subscribe(String... now) {
+    public void subscribe(String... now) {
         topics = Set.of(now);
         needsFullHeartbeat = true;
     }

@@ -7,7 +7,7 @@ import io.millrace.broker.SaslFrameHandler;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.security.ExpiredTokenDeletion;
 import io.millrace.broker.txn.TransactionCoordinator;
-import io.millrace.coordinator.group.GroupCoordinatorConfig;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.log.directory.StoredPartition;

@@ -1,8 +1,8 @@
 package io.millrace.queue.retention;
 
 import io.millrace.config.TopicSettings;
-import io.millrace.coordinator.group.GroupCommand.PositionQuery;
-import io.millrace.coordinator.group.TopicPartitions;
+import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
+import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Topic;

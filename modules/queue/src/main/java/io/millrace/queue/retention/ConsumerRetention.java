@@ -1,7 +1,7 @@
 package io.millrace.queue.retention;
 
 import io.millrace.config.TopicSettings;
-import io.millrace.coordinator.group.GroupCommand.PositionQuery;
+import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;

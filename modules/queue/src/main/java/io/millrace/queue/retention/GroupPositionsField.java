@@ -1,7 +1,7 @@
 package io.millrace.queue.retention;
 
-import io.millrace.coordinator.group.GroupCommand.PositionQuery;
-import io.millrace.coordinator.group.TopicPartitions;
+import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
+import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.model.retention.GroupPosition;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;

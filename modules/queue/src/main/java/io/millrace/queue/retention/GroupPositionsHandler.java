@@ -1,9 +1,9 @@
 package io.millrace.queue.retention;
 
-import io.millrace.coordinator.group.GroupCommand.PositionQuery;
-import io.millrace.coordinator.group.GroupResponse;
-import io.millrace.coordinator.group.GroupResponse.PositionsFound;
-import io.millrace.coordinator.group.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupCommand.PositionQuery;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.PositionsFound;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;

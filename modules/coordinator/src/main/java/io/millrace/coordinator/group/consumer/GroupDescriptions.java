@@ -1,0 +1,153 @@
+package io.millrace.coordinator.group.consumer;
+
+import io.millrace.coordinator.assign.Assignor;
+import io.millrace.coordinator.group.state.ClassicGroup;
+import io.millrace.coordinator.group.state.ClassicGroupMetadata;
+import io.millrace.coordinator.group.state.ClassicGroupState;
+import io.millrace.coordinator.group.state.ConsumerGroup;
+import io.millrace.coordinator.group.state.ConsumerGroupUpdate;
+import io.millrace.coordinator.group.state.Group;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCommand.Describe;
+import io.millrace.coordinator.group.state.GroupCommand.DescribeConsumers;
+import io.millrace.coordinator.group.state.GroupCommand.ListAll;
+import io.millrace.coordinator.group.state.GroupRecord;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.ConsumersDescribed;
+import io.millrace.coordinator.group.state.GroupResponse.Described;
+import io.millrace.coordinator.group.state.GroupResponse.DescribedConsumer;
+import io.millrace.coordinator.group.state.GroupResponse.DescribedMember;
+import io.millrace.coordinator.group.state.GroupResponse.Listed;
+import io.millrace.coordinator.group.state.GroupResponse.ListedGroup;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupResponse.ShareGroupDescribed;
+import io.millrace.coordinator.group.state.OpaqueBytes;
+import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate;
+import io.millrace.coordinator.group.state.ShareGroup;
+import io.millrace.coordinator.group.state.ShareGroupCommand.DescribeShareGroup;
+import io.millrace.model.statemachine.Decision;
+import io.millrace.model.statemachine.Effect.Reply;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Decides requests that list and describe groups.
+public final class GroupDescriptions {
+
+    private static final String CLASSIC = "classic";
+    private static final String CONSUMER = "consumer";
+
+    private GroupDescriptions() {}
+
+    /// Describes classic groups only; consumer groups have an API of their own.
+    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(@Nullable Group group, Describe describe) {
+        var response = group instanceof ClassicGroup classicGroup
+                ? describe(classicGroup)
+                : new Described(Errors.GROUP_ID_NOT_FOUND, describe.group(), "Dead", "", "", List.of());
+        return new Decision<>(List.of(), List.of(new Reply<>(describe.token(), response)));
+    }
+
+    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
+            @Nullable Group group, DescribeConsumers describe, ServerAssignedGroupUpdate.Context context) {
+        if (!(group instanceof ConsumerGroup consumerGroup)) {
+            return ConsumerHeartbeatRules.refused(describe.token(), Errors.GROUP_ID_NOT_FOUND);
+        }
+        var members = consumerGroup.members().values().stream()
+                .map(member ->
+                        new DescribedConsumer(member, member.heldPartitions(), consumerGroup.target(member.id())))
+                .toList();
+        var response = new ConsumersDescribed(
+                consumerGroup.id(),
+                consumerGroup.kafkaState(),
+                consumerGroup.epoch().number(),
+                consumerGroup.assignment().epoch(),
+                new ConsumerGroupUpdate(consumerGroup, context).preferredAssignor(),
+                members);
+        return new Decision<>(List.of(), List.of(new Reply<>(describe.token(), response)));
+    }
+
+    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
+            @Nullable Group group, DescribeShareGroup describe) {
+        if (!(group instanceof ShareGroup shareGroup))
+            return ConsumerHeartbeatRules.refused(describe.token(), notAShareGroup(group, describe.group()));
+        var response = new ShareGroupDescribed(
+                shareGroup.id(),
+                shareGroup.kafkaState(),
+                shareGroup.epoch().number(),
+                shareGroup.assignment().epoch(),
+                Assignor.SIMPLE.kafkaName(),
+                List.copyOf(shareGroup.members().values()));
+        return new Decision<>(List.of(), List.of(new Reply<>(describe.token(), response)));
+    }
+
+    /// The refusal of a request about share groups; its reason is Kafka's.
+    public static Refused notAShareGroup(@Nullable Group group, String id) {
+        var reason = group == null ? "Group %s not found." : "Group %s is not a share group.";
+        return new Refused(Errors.GROUP_ID_NOT_FOUND, reason.formatted(id));
+    }
+
+    private static Described describe(ClassicGroup group) {
+        var metadata = group.metadata();
+        boolean isStable = metadata.state() instanceof ClassicGroupState.Stable;
+        var members = group.members().stream()
+                .map(member -> new DescribedMember(
+                        member.id(),
+                        member.instanceId(),
+                        member.client(),
+                        isStable ? member.metadata(metadata.protocol()) : OpaqueBytes.EMPTY,
+                        member.assignment()))
+                .toList();
+        var protocol = isStable ? orEmpty(metadata.protocol()) : "";
+        return new Described(
+                Errors.NONE,
+                group.id(),
+                metadata.state().kafkaName(),
+                orEmpty(metadata.protocolType()),
+                protocol,
+                members);
+    }
+
+    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(Collection<Group> groups, ListAll list) {
+        var states = toLowerCase(list.states());
+        var types = toLowerCase(list.types());
+        var listed = new ArrayList<ListedGroup>();
+        for (var group : groups) {
+            var description = toListedGroup(group);
+            if (!types.isEmpty() && !types.contains(description.type())) continue;
+            if (!states.isEmpty() && !states.contains(description.state().toLowerCase(Locale.ROOT))) continue;
+            listed.add(description);
+        }
+        return new Decision<>(List.of(), List.of(new Reply<>(list.token(), new Listed(listed))));
+    }
+
+    private static ListedGroup toListedGroup(Group group) {
+        return switch (group) {
+            case ClassicGroup classicGroup -> {
+                var type = orEmpty(classicGroup.metadata().protocolType());
+                yield new ListedGroup(
+                        classicGroup.id(), type, classicGroup.state().kafkaName(), CLASSIC);
+            }
+            case ConsumerGroup consumerGroup ->
+                new ListedGroup(
+                        consumerGroup.id(),
+                        ClassicGroupMetadata.CONSUMER_PROTOCOL_TYPE,
+                        consumerGroup.kafkaState(),
+                        CONSUMER);
+            case ShareGroup shareGroup ->
+                new ListedGroup(shareGroup.id(), ShareGroup.SHARE, shareGroup.kafkaState(), ShareGroup.SHARE);
+        };
+    }
+
+    private static Set<String> toLowerCase(Set<String> names) {
+        return names.stream().map(name -> name.toLowerCase(Locale.ROOT).trim()).collect(Collectors.toSet());
+    }
+
+    private static String orEmpty(@Nullable String text) {
+        return text == null ? "" : text;
+    }
+}

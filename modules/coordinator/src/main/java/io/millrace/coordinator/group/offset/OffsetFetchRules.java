@@ -1,0 +1,59 @@
+package io.millrace.coordinator.group.offset;
+
+import io.millrace.coordinator.group.consumer.ConsumerHeartbeatRules;
+import io.millrace.coordinator.group.state.ConsumerGroup;
+import io.millrace.coordinator.group.state.Group;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCommand.FetchOffsets;
+import io.millrace.coordinator.group.state.GroupCommand.MemberEpoch;
+import io.millrace.coordinator.group.state.GroupRecord;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
+import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
+import io.millrace.coordinator.group.state.TopicPartitions;
+import io.millrace.model.statemachine.Decision;
+import io.millrace.model.statemachine.Effect.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Decides OffsetFetch requests. A group that does not exist has no offsets.
+public final class OffsetFetchRules {
+
+    private OffsetFetchRules() {}
+
+    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(@Nullable Group group, FetchOffsets fetch) {
+        var code = fetch.reader() != null && group instanceof ConsumerGroup consumerGroup
+                ? check(consumerGroup, fetch.reader())
+                : Errors.NONE;
+        if (code != Errors.NONE) return ConsumerHeartbeatRules.refused(fetch.token(), code);
+        var fetched = new ArrayList<FetchedOffset>();
+        if (fetch.topics() != null) {
+            for (var topic : fetch.topics()) {
+                for (int partition : topic.partitions()) fetched.add(fetchedOffset(group, topic, partition));
+            }
+        } else if (group != null) {
+            group.offsets()
+                    .forEach((topic, offsets) -> offsets.forEach((partition, offset) -> fetched.add(new FetchedOffset(
+                            topic, partition, offset, group.offsets().isPending(topic, partition)))));
+        }
+        return new Decision<>(List.of(), List.of(new Reply<>(fetch.token(), new OffsetsFetched(fetched))));
+    }
+
+    /// A member that will consume from these offsets must know its current epoch.
+    private static Errors check(ConsumerGroup group, MemberEpoch reader) {
+        var member = group.member(reader.memberId());
+        if (member == null) return Errors.UNKNOWN_MEMBER_ID;
+        if (reader.epoch() == member.currentAssignment().epoch()) return Errors.NONE;
+        return member.isClassic() ? Errors.ILLEGAL_GENERATION : Errors.STALE_MEMBER_EPOCH;
+    }
+
+    /// A topic that was deleted and created again does not get the offsets of the old one.
+    private static FetchedOffset fetchedOffset(@Nullable Group group, TopicPartitions topic, int partition) {
+        var offset = group == null ? null : group.offsets().committed(topic.topic(), partition);
+        boolean isSameTopic = offset != null && offset.mayBelongTo(topic.topicId());
+        boolean isPending = group != null && group.offsets().isPending(topic.topic(), partition);
+        return new FetchedOffset(topic.topic(), partition, isSameTopic ? offset : null, isPending);
+    }
+}

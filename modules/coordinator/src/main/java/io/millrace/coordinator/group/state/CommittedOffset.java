@@ -1,0 +1,26 @@
+package io.millrace.coordinator.group.state;
+
+import org.apache.kafka.common.Uuid;
+
+/// A committed offset of a group for one partition.
+///
+/// @param offset       the next offset to read
+/// @param leaderEpoch  of the last record read, -1 if the client sent none
+/// @param metadata     text from the client, may be empty
+/// @param commitTimeMs milliseconds since 1970
+/// @param expireTimeMs when it expires, if an old client set its own retention; else -1
+/// @param topicId      `Uuid.ZERO_UUID` if unknown
+public record CommittedOffset(
+        long offset, int leaderEpoch, String metadata, long commitTimeMs, long expireTimeMs, Uuid topicId) {
+
+    /// The same offset, committed at another time. An expiration time keeps its distance.
+    CommittedOffset committedAt(long timeMs) {
+        long newExpireTimeMs = expireTimeMs < 0 ? expireTimeMs : Math.max(0, expireTimeMs + timeMs - commitTimeMs);
+        return new CommittedOffset(offset, leaderEpoch, metadata, timeMs, newExpireTimeMs, topicId);
+    }
+
+    /// Whether this can be an offset of topic `id`: true unless both ids are known and differ.
+    public boolean mayBelongTo(Uuid id) {
+        return id.equals(Uuid.ZERO_UUID) || topicId.equals(Uuid.ZERO_UUID) || topicId.equals(id);
+    }
+}

@@ -1,0 +1,115 @@
+package io.millrace.coordinator.group.state;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// A group's committed offsets, and those of open transactions. They survive when members leave or the group
+/// changes its protocol.
+public final class GroupOffsets {
+
+    private final Map<String, Map<Integer, CommittedOffset>> byTopic = new LinkedHashMap<>();
+
+    /// Offsets of open transactions, by topic and partition.
+    private final Map<String, Map<Integer, PendingTxnOffsets>> pending = new LinkedHashMap<>();
+
+    /// Whether there are neither committed offsets nor offsets of open transactions.
+    public boolean isEmpty() {
+        return byTopic.isEmpty() && pending.isEmpty();
+    }
+
+    /// Committed offsets by topic, then by partition.
+    public Map<String, Map<Integer, CommittedOffset>> all() {
+        return Collections.unmodifiableMap(byTopic);
+    }
+
+    /// Visits the committed offsets of each topic, by partition.
+    public void forEach(BiConsumer<String, Map<Integer, CommittedOffset>> consumer) {
+        byTopic.forEach(consumer);
+    }
+
+    public @Nullable CommittedOffset committed(String topic, int partition) {
+        var topicOffsets = byTopic.get(topic);
+        return topicOffsets == null ? null : topicOffsets.get(partition);
+    }
+
+    public void commit(String topic, int partition, CommittedOffset offset) {
+        put(topic, partition, offset);
+        var pendingOffsets = pending(topic, partition);
+        if (pendingOffsets != null) pendingOffsets.supersedeAll();
+    }
+
+    public void delete(String topic, int partition) {
+        remove(byTopic, topic, partition);
+        remove(pending, topic, partition);
+    }
+
+    /// Adds an offset that takes effect when the producer's open transaction is committed.
+    public void addPending(long producerId, String topic, int partition, CommittedOffset offset) {
+        pending.computeIfAbsent(topic, _ -> new TreeMap<>())
+                .computeIfAbsent(partition, _ -> new PendingTxnOffsets())
+                .add(producerId, offset);
+    }
+
+    /// Ends the producer's transaction for one partition.
+    public void endTransaction(long producerId, boolean isCommit, String topic, int partition) {
+        var pendingOffsets = pending(topic, partition);
+        if (pendingOffsets == null) return;
+        var offset = pendingOffsets.endTransaction(producerId, isCommit);
+        if (offset != null) put(topic, partition, offset);
+        if (pendingOffsets.isEmpty()) remove(pending, topic, partition);
+    }
+
+    /// Whether an open transaction may change the committed offset.
+    public boolean isPending(String topic, int partition) {
+        return pending(topic, partition) != null;
+    }
+
+    public boolean hasPending() {
+        return !pending.isEmpty();
+    }
+
+    /// The topics that have offsets, committed or in open transactions.
+    public Set<String> topics() {
+        var topics = new LinkedHashSet<>(byTopic.keySet());
+        topics.addAll(pending.keySet());
+        return topics;
+    }
+
+    /// The partitions of a topic that have such offsets.
+    public Set<Integer> partitions(String topic) {
+        var partitions = new TreeSet<>(byTopic.getOrDefault(topic, Map.of()).keySet());
+        partitions.addAll(pending.getOrDefault(topic, Map.of()).keySet());
+        return partitions;
+    }
+
+    /// Whether all offsets of a partition can belong to the topic with this id.
+    public boolean mayBelongTo(Uuid id, String topic, int partition) {
+        var offset = committed(topic, partition);
+        var pendingOffsets = pending(topic, partition);
+        return (offset == null || offset.mayBelongTo(id)) && (pendingOffsets == null || pendingOffsets.mayBelongTo(id));
+    }
+
+    private @Nullable PendingTxnOffsets pending(String topic, int partition) {
+        var topicOffsets = pending.get(topic);
+        return topicOffsets == null ? null : topicOffsets.get(partition);
+    }
+
+    private void put(String topic, int partition, CommittedOffset offset) {
+        byTopic.computeIfAbsent(topic, _ -> new TreeMap<>()).put(partition, offset);
+    }
+
+    private static <T> void remove(Map<String, Map<Integer, T>> all, String topic, int partition) {
+        var topicOffsets = all.get(topic);
+        if (topicOffsets == null) return;
+        topicOffsets.remove(partition);
+        if (topicOffsets.isEmpty()) all.remove(topic);
+    }
+}

@@ -1,0 +1,156 @@
+package io.millrace.coordinator.group.state;
+
+import io.millrace.coordinator.assign.PartitionSet;
+import io.millrace.model.retention.GroupPosition;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The replies of a `GroupStateMachine`.
+public sealed interface GroupResponse {
+
+    /// The request failed and changed nothing.
+    ///
+    /// @param reason what is wrong, for the user of the client; null if the code says it all
+    record Refused(Errors code, @Nullable String reason) implements GroupResponse {
+
+        public Refused(Errors code) {
+            this(code, null);
+        }
+    }
+
+    /// Success, without data.
+    record Done() implements GroupResponse {}
+
+    /// JoinGroup failed.
+    ///
+    /// @param memberId the id to use in the next request; empty for none
+    record JoinRefused(Errors code, String memberId) implements GroupResponse {}
+
+    /// JoinGroup succeeded: the member is part of a generation.
+    ///
+    /// @param protocol       chosen by the group
+    /// @param skipAssignment the leader gets all members, but must not assign partitions (KIP-814)
+    /// @param members        all members, for the leader; empty for the others
+    record Joined(
+            String memberId,
+            int generation,
+            @Nullable String protocolType,
+            @Nullable String protocol,
+            String leader,
+            boolean skipAssignment,
+            List<JoinedMember> members)
+            implements GroupResponse {}
+
+    /// A member, as the leader sees it.
+    record JoinedMember(String memberId, @Nullable String instanceId, OpaqueBytes metadata) {}
+
+    /// SyncGroup succeeded, with the member's assignment.
+    record Synced(@Nullable String protocolType, @Nullable String protocol, OpaqueBytes assignment)
+            implements GroupResponse {}
+
+    /// The result for each member, in the order of the request.
+    record Left(List<LeftMember> members) implements GroupResponse {}
+
+    /// @param code `NONE` if the member was removed
+    record LeftMember(String memberId, @Nullable String instanceId, Errors code) {}
+
+    /// The result for each partition of an offset commit, in the order of the request.
+    record Committed(List<PartitionCode> partitions) implements GroupResponse {}
+
+    /// The result for each partition of an offset deletion, in the order of the request.
+    record OffsetsDeleted(List<PartitionCode> partitions) implements GroupResponse {}
+
+    /// @param code `NONE` on success
+    record PartitionCode(String topic, int partition, Errors code) {}
+
+    /// The requested offsets; partitions without a committed offset are included.
+    record OffsetsFetched(List<FetchedOffset> partitions) implements GroupResponse {}
+
+    /// @param offset    null if none is committed
+    /// @param isPending whether an open transaction may change it
+    record FetchedOffset(
+            String topic, int partition, @Nullable CommittedOffset offset, boolean isPending) {}
+
+    /// How far the groups of this shard have consumed topics, in the order of the request.
+    record PositionsFound(List<FoundPositions> topics) implements GroupResponse {}
+
+    /// @param slowest     the slowest group in each requested partition; empty if no group consumes the topic.
+    ///                    Without what is in `shareGroups`
+    /// @param shareGroups the requested partitions in which share groups have state, by group. The share
+    ///                    coordinators know how far they are
+    record FoundPositions(Map<Integer, GroupPosition> slowest, Map<String, Set<Integer>> shareGroups) {}
+
+    /// The description of a classic group.
+    ///
+    /// @param code         `NONE`, or `GROUP_ID_NOT_FOUND` with the state `Dead`
+    /// @param state        Kafka's name
+    /// @param protocolType empty for a group that only commits offsets
+    /// @param protocol     empty unless the group is stable
+    record Described(
+            Errors code,
+            String group,
+            String state,
+            String protocolType,
+            String protocol,
+            List<DescribedMember> members)
+            implements GroupResponse {}
+
+    /// @param metadata empty unless the group is stable
+    record DescribedMember(
+            String memberId,
+            @Nullable String instanceId,
+            GroupCommand.Client client,
+            OpaqueBytes metadata,
+            OpaqueBytes assignment) {}
+
+    /// A ConsumerGroupHeartbeat or ShareGroupHeartbeat succeeded.
+    ///
+    /// @param epoch               for the next heartbeat
+    /// @param heartbeatIntervalMs interval until the next heartbeat
+    /// @param assignment          all partitions the member may consume; null if unchanged
+    record HeartbeatAccepted(
+            String memberId,
+            int epoch,
+            int heartbeatIntervalMs,
+            @Nullable PartitionSet assignment) implements GroupResponse {}
+
+    /// The description of a consumer group.
+    ///
+    /// @param state Kafka's name
+    record ConsumersDescribed(
+            String group,
+            String state,
+            int epoch,
+            int assignmentEpoch,
+            String assignor,
+            List<DescribedConsumer> members)
+            implements GroupResponse {}
+
+    /// @param held   its current partitions, including those it must revoke
+    /// @param target its target assignment
+    record DescribedConsumer(ConsumerGroupMember member, PartitionSet held, PartitionSet target) {}
+
+    /// The description of a share group.
+    ///
+    /// @param state Kafka's name
+    record ShareGroupDescribed(
+            String group, String state, int epoch, int assignmentEpoch, String assignor, List<ShareGroupMember> members)
+            implements GroupResponse {}
+
+    /// The partitions for which a share group has state; none if the group does not exist.
+    record ShareStateFound(StatePartitions partitions) implements GroupResponse {}
+
+    /// The result for each topic in which a share group had state.
+    record ShareOffsetsDeleted(Map<Uuid, Errors> codes) implements GroupResponse {}
+
+    /// The matching groups of one shard.
+    record Listed(List<ListedGroup> groups) implements GroupResponse {}
+
+    /// @param type  Kafka's name
+    /// @param state Kafka's name
+    record ListedGroup(String group, String protocolType, String state, String type) {}
+}

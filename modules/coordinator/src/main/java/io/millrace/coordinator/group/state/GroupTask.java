@@ -1,0 +1,42 @@
+package io.millrace.coordinator.group.state;
+
+import io.millrace.coordinator.assign.Assignor;
+import io.millrace.coordinator.assign.GroupSpec;
+import io.millrace.coordinator.assign.PartitionSet;
+import io.millrace.model.statemachine.BackgroundTask;
+import java.util.Collection;
+import org.jspecify.annotations.Nullable;
+
+/// Work for groups that takes longer than a decision may.
+public sealed interface GroupTask extends BackgroundTask<GroupCommand> {
+
+    /// Work that would block the event loop too long. `GroupTaskRunner` runs it.
+    sealed interface Computation extends GroupTask {}
+
+    /// The id of the group.
+    String group();
+
+    /// Computes a target assignment.
+    ///
+    /// @param epoch group epoch for which it is computed
+    record ComputeAssignment(String group, int epoch, Assignor assignor, GroupSpec spec) implements Computation {}
+
+    /// Resolves regular expressions to topics.
+    ///
+    /// @param timeMs when it was requested, milliseconds since 1970
+    record ResolveRegexes(String group, Collection<String> regexes, ClusterView cluster, long timeMs)
+            implements Computation {}
+
+    /// Creates the state of a share group in these partitions, so that it reads them from the first record on. Results
+    /// in [ShareGroupCommand.ShareStateCreated].
+    ///
+    /// @param isOnlyForEmpty whether partitions that had records before are left out
+    record CreateShareState(String group, PartitionSet partitions, boolean isOnlyForEmpty) implements GroupTask {}
+
+    /// Deletes the state that the share coordinators have for a share group in these partitions. Results in
+    /// [ShareGroupCommand.ShareStateDeleted].
+    ///
+    /// @param request waits for the deletion; null for none
+    record DeleteShareState(
+            String group, PartitionSet partitions, @Nullable GroupCommand request) implements GroupTask {}
+}

@@ -1,0 +1,135 @@
+package io.millrace.coordinator.group.state;
+
+import io.millrace.coordinator.group.state.GroupRecord.GroupStored;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Limits on what clients send, so that it fits into records and memory stays bounded.
+public final class RecordSizeLimits {
+
+    /// Upper limit for the lengths and numbers of one member.
+    private static final int OVERHEAD_BYTES = 40;
+
+    /// The maximum size of a char in UTF-8.
+    private static final int BYTES_PER_CHAR = 3;
+
+    /// The maximum length of a stored string.
+    private static final int MAX_TEXT_BYTES = 32_767;
+
+    /// Limit of all members' metadata in a consumer group, in multiples of `maxStoredBytes`, the limit for one
+    /// member.
+    private static final int MAX_GROUP_METADATA_FACTOR = 64;
+
+    public static final Refused NAMES_TOO_LONG =
+            new Refused(Errors.INVALID_REQUEST, "the names in the request are too long to be stored");
+    public static final Refused GROUP_TOO_LARGE =
+            new Refused(Errors.GROUP_MAX_SIZE_REACHED, "the subscriptions of all members take too much memory");
+
+    private RecordSizeLimits() {}
+
+    /// Whether a string from a client can be stored. It may be longer than what the client sent: each invalid
+    /// byte has become a replacement character of three bytes.
+    public static boolean fits(@Nullable String text) {
+        return text == null
+                || text.length() <= MAX_TEXT_BYTES / BYTES_PER_CHAR
+                || text.getBytes(StandardCharsets.UTF_8).length <= MAX_TEXT_BYTES;
+    }
+
+    public static boolean fits(GroupCommand.Join join) {
+        var options = join.options();
+        var memberRef = join.memberRef();
+        boolean fit = fits(memberRef.memberId())
+                && fits(memberRef.instanceId())
+                && fits(join.client().id())
+                && fits(options.protocolType());
+        if (!fit) return false;
+        for (var protocol : options.protocols()) if (!fits(protocol.name())) return false;
+        return true;
+    }
+
+    /// Whether the member's metadata fits into its record.
+    public static boolean fits(GroupCommand.ConsumerGroupHeartbeat heartbeat, GroupCoordinatorConfig config) {
+        var memberUpdate = heartbeat.memberUpdate();
+        boolean fit = fits(heartbeat.group())
+                && fits(heartbeat.memberRef().memberId())
+                && fits(heartbeat.memberRef().instanceId())
+                && fits(heartbeat.client().id())
+                && fits(memberUpdate.rack())
+                && fits(memberUpdate.regex());
+        return fit && fits(memberUpdate.topics(), maxTextBytes(memberUpdate.regex()), config);
+    }
+
+    /// The same for a member of a share group.
+    public static boolean fits(ShareGroupCommand.ShareGroupHeartbeat heartbeat, GroupCoordinatorConfig config) {
+        return fits(heartbeat.group())
+                && fits(heartbeat.memberId())
+                && fits(heartbeat.client().id())
+                && fits(heartbeat.rack())
+                && fits(heartbeat.topics(), 0, config);
+    }
+
+    /// @param topics     null for none
+    /// @param otherBytes the size of what is stored with them
+    private static boolean fits(@Nullable Set<String> topics, long otherBytes, GroupCoordinatorConfig config) {
+        if (topics == null) return otherBytes <= config.sizes().maxStoredBytes();
+        for (var topic : topics) if (!fits(topic)) return false;
+        return otherBytes + bytes(topics) <= config.sizes().maxStoredBytes();
+    }
+
+    /// Whether a classic member's protocols fit into its record.
+    public static boolean fits(GroupCommand.JoinOptions options, GroupCoordinatorConfig config) {
+        long bytes = 0;
+        for (var protocol : options.protocols()) bytes += protocol.metadata().sizeBytes();
+        return bytes <= config.sizes().maxStoredBytes();
+    }
+
+    /// Whether the group's total metadata stays within its limit.
+    public static boolean fitsGroup(ServerAssignedGroupUpdate<?> update, GroupMember before, GroupMember now) {
+        if (now.equals(before)) return true;
+        long maxBytes = (long) MAX_GROUP_METADATA_FACTOR
+                * update.context().config().sizes().maxStoredBytes();
+        return update.group().metadataBytes() + now.metadataBytes() <= maxBytes;
+    }
+
+    /// The approximate memory of a member's metadata.
+    static long bytes(ConsumerGroupMember.Metadata metadata) {
+        long bytes = bytes(metadata.topics()) + maxTextBytes(metadata.regex());
+        if (metadata.classic() != null) {
+            for (var protocol : metadata.classic().protocols())
+                bytes += protocol.metadata().sizeBytes();
+        }
+        return bytes;
+    }
+
+    /// The approximate memory of a subscription.
+    static long bytes(Set<String> topics) {
+        long bytes = OVERHEAD_BYTES;
+        for (var topic : topics) bytes += OVERHEAD_BYTES + maxTextBytes(topic);
+        return bytes;
+    }
+
+    /// The maximum size of the record; strings are counted as if each char took its maximum size.
+    public static long bytes(GroupStored stored) {
+        long bytes = OVERHEAD_BYTES
+                + maxTextBytes(stored.protocolType())
+                + maxTextBytes(stored.protocol())
+                + maxTextBytes(stored.leader());
+        for (var member : stored.members()) {
+            bytes += OVERHEAD_BYTES
+                    + maxTextBytes(member.id())
+                    + maxTextBytes(member.instanceId())
+                    + maxTextBytes(member.client().id())
+                    + maxTextBytes(member.client().host())
+                    + member.subscription().sizeBytes()
+                    + member.assignment().sizeBytes();
+        }
+        return bytes;
+    }
+
+    private static long maxTextBytes(@Nullable String text) {
+        return text == null ? 0 : (long) BYTES_PER_CHAR * text.length();
+    }
+}

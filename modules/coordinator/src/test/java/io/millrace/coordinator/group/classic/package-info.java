@@ -1,0 +1,5 @@
+/// Tests of `coordinator.group.classic`.
+@NullMarked
+package io.millrace.coordinator.group.classic;
+
+import org.jspecify.annotations.NullMarked;

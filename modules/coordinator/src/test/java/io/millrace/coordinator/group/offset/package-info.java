@@ -1,0 +1,5 @@
+/// Tests of `coordinator.group.offset`.
+@NullMarked
+package io.millrace.coordinator.group.offset;
+
+import org.jspecify.annotations.NullMarked;
