@@ -136,14 +136,14 @@ final class ClassicProtocolAdapter {
         var member = group.member(sync.memberRef().memberId());
         var code = check(group, sync.memberRef(), sync.generation());
         if (code != Errors.NONE || member == null || member.metadata().classic() == null) {
-            return ConsumerHeartbeatRules.refused(sync.token(), code);
+            return Decision.reply(sync.token(), new Refused(code));
         }
         var classic = member.metadata().classic();
         var protocol = classic.protocols().getFirst().name();
         boolean isOtherProtocol = (sync.protocolType() != null
                         && !sync.protocolType().equals(ClassicGroupMetadata.CONSUMER_PROTOCOL_TYPE))
                 || (sync.protocol() != null && !sync.protocol().equals(protocol));
-        if (isOtherProtocol) return ConsumerHeartbeatRules.refused(sync.token(), Errors.INCONSISTENT_GROUP_PROTOCOL);
+        if (isOtherProtocol) return Decision.reply(sync.token(), new Refused(Errors.INCONSISTENT_GROUP_PROTOCOL));
 
         var update = new ConsumerGroupUpdate(group, context);
         if (group.assignment().epoch() > member.currentAssignment().epoch()

@@ -17,6 +17,7 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.HeartbeatAccepted;
 import io.millrace.coordinator.group.state.GroupResponse.Left;
 import io.millrace.coordinator.group.state.GroupResponse.LeftMember;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.OwnedPartitions;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.TimerKeys;
@@ -43,12 +44,12 @@ final class ConsumerLeaveRules {
                 ? update.member(memberRef.memberId())
                 : update.staticMember(memberRef.instanceId());
         if (member == null) {
-            var refusal = ConsumerHeartbeatRules.unknownMember(heartbeat.group(), memberRef.memberId());
-            return ConsumerHeartbeatRules.refused(heartbeat.token(), refusal);
+            var refusal = Refused.unknownMember(heartbeat.group(), memberRef.memberId());
+            return Decision.reply(heartbeat.token(), refusal);
         }
         if (!member.id().equals(memberRef.memberId())) {
             var refusal = ConsumerHeartbeatRules.otherInstance(Errors.FENCED_INSTANCE_ID, memberRef, member);
-            return ConsumerHeartbeatRules.refused(heartbeat.token(), refusal);
+            return Decision.reply(heartbeat.token(), refusal);
         }
         update.reply(heartbeat.token(), new HeartbeatAccepted(member.id(), heartbeat.epoch(), 0, null));
         if (heartbeat.epoch() == ConsumerGroupMember.LEAVE_GROUP_EPOCH) return removeMembers(update, List.of(member));

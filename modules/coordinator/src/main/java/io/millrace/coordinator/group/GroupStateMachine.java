@@ -8,7 +8,6 @@ import io.millrace.coordinator.group.classic.RebalanceRules;
 import io.millrace.coordinator.group.classic.SyncGroupRules;
 import io.millrace.coordinator.group.consumer.ConsumerHeartbeatRules;
 import io.millrace.coordinator.group.consumer.ConsumerHeartbeatValidation;
-import io.millrace.coordinator.group.consumer.GroupDescriptions;
 import io.millrace.coordinator.group.consumer.RegexSubscriptionRules;
 import io.millrace.coordinator.group.offset.GroupPositionRules;
 import io.millrace.coordinator.group.offset.OffsetCommitRules;
@@ -82,10 +81,8 @@ import io.millrace.coordinator.group.state.ShareGroupRecord.ShareGroupMetadata;
 import io.millrace.coordinator.group.state.StatePartitions;
 import io.millrace.coordinator.group.state.TargetAssignmentRules;
 import io.millrace.model.statemachine.Decision;
-import io.millrace.model.statemachine.Effect.Reply;
 import io.millrace.model.statemachine.StateMachine;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -227,7 +224,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
     private Decision<GroupCommand, GroupRecord, GroupResponse> consumerGroupHeartbeat(
             ConsumerGroupHeartbeat heartbeat, long nowMs) {
         var refusal = ConsumerHeartbeatValidation.refusal(heartbeat, config);
-        if (refusal != null) return ConsumerHeartbeatRules.refused(heartbeat.token(), refusal);
+        if (refusal != null) return Decision.reply(heartbeat.token(), refusal);
         if (groups.get(heartbeat.group()) instanceof ConsumerGroup group
                 && ConsumerHeartbeatRules.isLate(group, heartbeat)) {
             return refused(heartbeat.token(), Errors.COORDINATOR_NOT_AVAILABLE);
@@ -354,7 +351,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
     }
 
     private static Decision<GroupCommand, GroupRecord, GroupResponse> refused(long token, Errors code) {
-        return new Decision<>(List.of(), List.of(new Reply<>(token, new Refused(code))));
+        return Decision.reply(token, new Refused(code));
     }
 
     private boolean isFull() {

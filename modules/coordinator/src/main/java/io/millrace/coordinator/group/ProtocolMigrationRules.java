@@ -4,7 +4,6 @@ import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.classic.ClassicGroupUpdate;
 import io.millrace.coordinator.group.classic.HeartbeatRules;
 import io.millrace.coordinator.group.classic.RebalanceRules;
-import io.millrace.coordinator.group.consumer.ConsumerHeartbeatRules;
 import io.millrace.coordinator.group.consumer.ConsumerProtocolCodec;
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.ClassicGroupMember;
@@ -75,7 +74,7 @@ final class ProtocolMigrationRules {
                 && group.metadata().isConsumerProtocol()
                 && group.members().size() <= context.consumers().maxMembers();
         if (!isAllowed || !upgrade(group, context, records)) {
-            return ConsumerHeartbeatRules.refused(cause.token(), Errors.GROUP_ID_NOT_FOUND);
+            return Decision.reply(cause.token(), new Refused(Errors.GROUP_ID_NOT_FOUND));
         }
         var effects = new ArrayList<Effect<GroupCommand, GroupResponse>>();
         effects.add(new Effect.CancelTimer<>(TimerKeys.join(group.id())));

@@ -14,8 +14,8 @@
 ///
 /// Read [GroupStateMachine] first: it chooses the rules for each command. The package `state` has the groups, and
 /// the commands, records and responses. The rules are in `classic`, `consumer`, `share` and `offset`. Rules for
-/// several protocols are here: [ProtocolMigrationRules], [ClassicProtocolAdapter], [ConsumerLeaveRules] and
-/// [GroupLoadRules].
+/// several protocols are here: [ProtocolMigrationRules], [ClassicProtocolAdapter], [ConsumerLeaveRules],
+/// [GroupDescriptions] and [GroupLoadRules].
 @NullMarked
 package io.millrace.coordinator.group;
 

@@ -69,7 +69,7 @@ final class TxnDecisions {
 
     /// Replies without a change.
     static Decision<TxnCommand, TxnRecord, TxnResponse> reply(long token, TxnResponse response) {
-        return new Decision<>(List.of(), List.of(new Reply<>(token, response)));
+        return Decision.reply(token, response);
     }
 
     /// Refuses a request that is invalid in any state.

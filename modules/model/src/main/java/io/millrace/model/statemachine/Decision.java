@@ -14,4 +14,9 @@ public record Decision<C, R, A>(List<R> records, List<Effect<C, A>> effects) {
     public static <C, R, A> Decision<C, R, A> empty() {
         return new Decision<>(List.of(), List.of());
     }
+
+    /// Changes nothing, and responds to the command with this token.
+    public static <C, R, A> Decision<C, R, A> reply(long token, A response) {
+        return new Decision<>(List.of(), List.of(new Effect.Reply<>(token, response)));
+    }
 }

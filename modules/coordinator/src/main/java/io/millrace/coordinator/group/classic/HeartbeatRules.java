@@ -50,7 +50,7 @@ public final class HeartbeatRules {
     }
 
     public static Decision<GroupCommand, GroupRecord, GroupResponse> refused(Heartbeat heartbeat, Errors code) {
-        return new Decision<>(List.of(), List.of(new Reply<>(heartbeat.token(), new Refused(code))));
+        return Decision.reply(heartbeat.token(), new Refused(code));
     }
 
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(

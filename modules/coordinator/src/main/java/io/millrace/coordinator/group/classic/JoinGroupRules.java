@@ -14,7 +14,6 @@ import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.coordinator.group.state.RecordSizeLimits;
 import io.millrace.model.statemachine.Decision;
-import io.millrace.model.statemachine.Effect.Reply;
 import java.util.List;
 import java.util.UUID;
 import org.apache.kafka.common.protocol.Errors;
@@ -58,7 +57,7 @@ public final class JoinGroupRules {
     }
 
     public static Decision<GroupCommand, GroupRecord, GroupResponse> refused(Join join, Errors code, String memberId) {
-        return new Decision<>(List.of(), List.of(new Reply<>(join.token(), new JoinRefused(code, memberId))));
+        return Decision.reply(join.token(), new JoinRefused(code, memberId));
     }
 
     /// Checks the limits of the group. During a rebalance only members that have rejoined count: if the limit was

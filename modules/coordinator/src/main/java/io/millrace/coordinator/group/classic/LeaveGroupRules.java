@@ -11,9 +11,7 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Left;
 import io.millrace.coordinator.group.state.GroupResponse.LeftMember;
 import io.millrace.model.statemachine.Decision;
-import io.millrace.model.statemachine.Effect.Reply;
 import java.util.ArrayList;
-import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +39,7 @@ public final class LeaveGroupRules {
                 .map(memberRef ->
                         new LeftMember(memberRef.memberId(), memberRef.instanceId(), Errors.UNKNOWN_MEMBER_ID))
                 .toList();
-        return new Decision<>(List.of(), List.of(new Reply<>(leave.token(), new Left(results))));
+        return Decision.reply(leave.token(), new Left(results));
     }
 
     private static Errors leave(ClassicGroupUpdate update, MemberRef memberRef) {

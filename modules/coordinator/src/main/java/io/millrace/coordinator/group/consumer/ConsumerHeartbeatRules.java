@@ -21,8 +21,6 @@ import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
 import io.millrace.coordinator.group.state.TargetAssignmentRules;
 import io.millrace.coordinator.group.state.TimerKeys;
 import io.millrace.model.statemachine.Decision;
-import io.millrace.model.statemachine.Effect.Reply;
-import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,15 +44,7 @@ public final class ConsumerHeartbeatRules {
             ConsumerGroup group, ConsumerGroupHeartbeat heartbeat, Context context) {
         var update = new ConsumerGroupUpdate(group, context);
         var refusal = heartbeat(update, heartbeat);
-        return refusal == null ? update.decision() : refused(heartbeat.token(), refusal);
-    }
-
-    public static Decision<GroupCommand, GroupRecord, GroupResponse> refused(long token, Errors code) {
-        return refused(token, new Refused(code));
-    }
-
-    public static Decision<GroupCommand, GroupRecord, GroupResponse> refused(long token, Refused refusal) {
-        return new Decision<>(List.of(), List.of(new Reply<>(token, refusal)));
+        return refusal == null ? update.decision() : Decision.reply(heartbeat.token(), refusal);
     }
 
     /// Why the heartbeat is refused, after which `update` must be discarded; null if it is accepted.
@@ -73,7 +63,8 @@ public final class ConsumerHeartbeatRules {
                 ? joiningMember(update, heartbeat.memberRef())
                 : update.member(heartbeat.memberRef().memberId());
         if (before == null)
-            return unknownMember(heartbeat.group(), heartbeat.memberRef().memberId());
+            return Refused.unknownMember(
+                    heartbeat.group(), heartbeat.memberRef().memberId());
         var metadata = mergeMetadata(before.metadata(), heartbeat);
         boolean isNewPattern = !metadata.regex().equals(before.metadata().regex());
         if (isNewPattern && !metadata.regex().isEmpty()) {
@@ -123,7 +114,8 @@ public final class ConsumerHeartbeatRules {
             return isTaken ? otherInstance(Errors.UNRELEASED_INSTANCE_ID, memberRef, member) : null;
         }
         if (member == null)
-            return unknownMember(heartbeat.group(), heartbeat.memberRef().memberId());
+            return Refused.unknownMember(
+                    heartbeat.group(), heartbeat.memberRef().memberId());
         if (!member.id().equals(memberRef.memberId())) {
             return otherInstance(Errors.FENCED_INSTANCE_ID, memberRef, member);
         }
@@ -134,10 +126,6 @@ public final class ConsumerHeartbeatRules {
                 Errors.FENCED_MEMBER_EPOCH,
                 "the member sent epoch %d, but is in epoch %d"
                         .formatted(heartbeat.epoch(), member.currentAssignment().epoch()));
-    }
-
-    public static Refused unknownMember(String group, String memberId) {
-        return new Refused(Errors.UNKNOWN_MEMBER_ID, "group '%s' has no member '%s'".formatted(group, memberId));
     }
 
     /// @param member the one that uses the instance id now

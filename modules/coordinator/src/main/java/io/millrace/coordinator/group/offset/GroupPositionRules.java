@@ -11,10 +11,8 @@ import io.millrace.coordinator.group.state.ShareGroup;
 import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.model.retention.GroupPosition;
 import io.millrace.model.statemachine.Decision;
-import io.millrace.model.statemachine.Effect.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -57,7 +55,7 @@ public final class GroupPositionRules {
             }
         }
         var found = new PositionsFound(searches.stream().map(Search::found).toList());
-        return new Decision<>(List.of(), List.of(new Reply<>(find.token(), found)));
+        return Decision.reply(find.token(), found);
     }
 
     /// Adds a group to the searches for its topics. Those of share groups are found by id: their names are not stored

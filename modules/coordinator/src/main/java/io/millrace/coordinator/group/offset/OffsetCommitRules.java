@@ -25,7 +25,6 @@ import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.Effect.Reply;
 import java.util.ArrayList;
-import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +41,7 @@ public final class OffsetCommitRules {
             @Nullable Group group, CommitOffsets commit, long nowMs, GroupCoordinatorConfig config) {
         var code = check(group, commit);
         if (code != Errors.NONE) {
-            return new Decision<>(List.of(), List.of(new Reply<>(commit.token(), new Refused(code))));
+            return Decision.reply(commit.token(), new Refused(code));
         }
         var records = new ArrayList<GroupRecord>(commit.offsets().size());
         var codes = new ArrayList<PartitionCode>(commit.offsets().size());

@@ -35,11 +35,11 @@ public final class OffsetDeletionRules {
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
             @Nullable Group group, DeleteOffsets delete) {
         if (group == null || group instanceof ShareGroup)
-            return reply(delete.token(), new Refused(Errors.GROUP_ID_NOT_FOUND));
+            return Decision.reply(delete.token(), new Refused(Errors.GROUP_ID_NOT_FOUND));
         if (group instanceof ClassicGroup classicGroup
                 && !group.isEmpty()
                 && !classicGroup.metadata().isConsumerProtocol()) {
-            return reply(delete.token(), new Refused(Errors.NON_EMPTY_GROUP));
+            return Decision.reply(delete.token(), new Refused(Errors.NON_EMPTY_GROUP));
         }
         var records = new ArrayList<GroupRecord>();
         var codes = new ArrayList<PartitionCode>();
@@ -59,8 +59,8 @@ public final class OffsetDeletionRules {
     }
 
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(@Nullable Group group, Delete delete) {
-        if (group == null) return reply(delete.token(), new Refused(Errors.GROUP_ID_NOT_FOUND));
-        if (!group.isEmpty()) return reply(delete.token(), new Refused(Errors.NON_EMPTY_GROUP));
+        if (group == null) return Decision.reply(delete.token(), new Refused(Errors.GROUP_ID_NOT_FOUND));
+        if (!group.isEmpty()) return Decision.reply(delete.token(), new Refused(Errors.NON_EMPTY_GROUP));
         if (group instanceof ShareGroup shareGroup) return ShareStateRules.decide(shareGroup, delete);
         var records = new ArrayList<GroupRecord>();
         for (var topic : group.offsets().topics()) {
@@ -95,9 +95,5 @@ public final class OffsetDeletionRules {
             }
         }
         return new Decision<>(records, effects);
-    }
-
-    private static Decision<GroupCommand, GroupRecord, GroupResponse> reply(long token, GroupResponse response) {
-        return new Decision<>(List.of(), List.of(new Reply<>(token, response)));
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.coordinator.group.offset;
 
-import io.millrace.coordinator.group.consumer.ConsumerHeartbeatRules;
 import io.millrace.coordinator.group.state.ConsumerGroup;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
@@ -10,11 +9,10 @@ import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.FetchedOffset;
 import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.model.statemachine.Decision;
-import io.millrace.model.statemachine.Effect.Reply;
 import java.util.ArrayList;
-import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +25,7 @@ public final class OffsetFetchRules {
         var code = fetch.reader() != null && group instanceof ConsumerGroup consumerGroup
                 ? check(consumerGroup, fetch.reader())
                 : Errors.NONE;
-        if (code != Errors.NONE) return ConsumerHeartbeatRules.refused(fetch.token(), code);
+        if (code != Errors.NONE) return Decision.reply(fetch.token(), new Refused(code));
         var fetched = new ArrayList<FetchedOffset>();
         if (fetch.topics() != null) {
             for (var topic : fetch.topics()) {
@@ -38,7 +36,7 @@ public final class OffsetFetchRules {
                     .forEach((topic, offsets) -> offsets.forEach((partition, offset) -> fetched.add(new FetchedOffset(
                             topic, partition, offset, group.offsets().isPending(topic, partition)))));
         }
-        return new Decision<>(List.of(), List.of(new Reply<>(fetch.token(), new OffsetsFetched(fetched))));
+        return Decision.reply(fetch.token(), new OffsetsFetched(fetched));
     }
 
     /// A member that will consume from these offsets must know its current epoch.

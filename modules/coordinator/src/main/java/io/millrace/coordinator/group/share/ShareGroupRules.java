@@ -1,13 +1,15 @@
 package io.millrace.coordinator.group.share;
 
-import io.millrace.coordinator.group.consumer.ConsumerHeartbeatRules;
-import io.millrace.coordinator.group.consumer.GroupDescriptions;
+import io.millrace.coordinator.assign.Assignor;
 import io.millrace.coordinator.group.state.ConsumerGroupMember;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.GroupResponse.ShareGroupDescribed;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate.Context;
+import io.millrace.coordinator.group.state.ShareGroup;
 import io.millrace.coordinator.group.state.ShareGroupCommand;
 import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
 import io.millrace.coordinator.group.state.ShareGroupCommand.DeleteShareOffsets;
@@ -18,6 +20,7 @@ import io.millrace.coordinator.group.state.ShareGroupCommand.ShareGroupHeartbeat
 import io.millrace.coordinator.group.state.ShareGroupCommand.ShareStateCreated;
 import io.millrace.coordinator.group.state.ShareGroupCommand.ShareStateDeleted;
 import io.millrace.model.statemachine.Decision;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,17 +37,38 @@ public final class ShareGroupRules {
         return switch (command) {
             case ShareGroupHeartbeat heartbeat
             when mustNotCreate && heartbeat.epoch() == ConsumerGroupMember.JOIN_GROUP_EPOCH ->
-                ConsumerHeartbeatRules.refused(heartbeat.token(), Errors.POLICY_VIOLATION);
+                Decision.reply(heartbeat.token(), new Refused(Errors.POLICY_VIOLATION));
             case ShareGroupHeartbeat heartbeat -> ShareHeartbeatRules.decide(group, heartbeat, context);
-            case DescribeShareGroup describe -> GroupDescriptions.decide(group, describe);
+            case DescribeShareGroup describe -> decide(group, describe);
             case FindShareState find -> ShareStateRules.decide(group, find);
             case AddShareState add
-            when mustNotCreate -> ConsumerHeartbeatRules.refused(add.token(), Errors.POLICY_VIOLATION);
+            when mustNotCreate -> Decision.reply(add.token(), new Refused(Errors.POLICY_VIOLATION));
             case AddShareState add -> ShareStateRules.decide(group, add, context.cluster());
             case DeleteShareOffsets delete -> ShareStateRules.decide(group, delete);
             case ShareStateCreated created -> ShareStateRules.decide(group, created, context.cluster());
             case ShareStateDeleted deleted -> ShareStateRules.decide(group, deleted);
             case ResumeStateDeletion _ -> ShareStateRules.resume(group);
         };
+    }
+
+    private static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
+            @Nullable Group group, DescribeShareGroup describe) {
+        if (!(group instanceof ShareGroup shareGroup))
+            return Decision.reply(describe.token(), notAShareGroup(group, describe.group()));
+        var response = new ShareGroupDescribed(
+                shareGroup.id(),
+                shareGroup.kafkaState(),
+                shareGroup.epoch().number(),
+                shareGroup.assignment().epoch(),
+                Assignor.SIMPLE.kafkaName(),
+                List.copyOf(shareGroup.members().values()));
+        return Decision.reply(describe.token(), response);
+    }
+
+    /// The refusal of a request about share groups; its reason is Kafka's.
+    static Refused notAShareGroup(@Nullable Group group, String id) {
+        return group == null
+                ? Refused.groupNotFound(id)
+                : new Refused(Errors.GROUP_ID_NOT_FOUND, "Group %s is not a share group.".formatted(id));
     }
 }

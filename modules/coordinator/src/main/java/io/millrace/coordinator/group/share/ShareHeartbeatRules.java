@@ -1,8 +1,6 @@
 package io.millrace.coordinator.group.share;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.consumer.ConsumerHeartbeatRules;
-import io.millrace.coordinator.group.consumer.GroupDescriptions;
 import io.millrace.coordinator.group.state.ConsumerGroupMember;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
@@ -34,18 +32,19 @@ public final class ShareHeartbeatRules {
     static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
             @Nullable Group group, ShareGroupHeartbeat heartbeat, Context context) {
         var invalidField = invalidField(heartbeat);
-        if (!invalidField.isEmpty()) return refused(heartbeat, new Refused(Errors.INVALID_REQUEST, invalidField));
+        if (!invalidField.isEmpty())
+            return Decision.reply(heartbeat.token(), new Refused(Errors.INVALID_REQUEST, invalidField));
         if (!RecordSizeLimits.fits(heartbeat, context.config()))
-            return refused(heartbeat, RecordSizeLimits.NAMES_TOO_LONG);
+            return Decision.reply(heartbeat.token(), RecordSizeLimits.NAMES_TOO_LONG);
         boolean isJoining = heartbeat.epoch() == ConsumerGroupMember.JOIN_GROUP_EPOCH;
         if (group == null && isJoining) group = new ShareGroup(heartbeat.group(), new GroupOffsets());
         if (!(group instanceof ShareGroup shareGroup))
-            return refused(heartbeat, GroupDescriptions.notAShareGroup(group, heartbeat.group()));
+            return Decision.reply(heartbeat.token(), ShareGroupRules.notAShareGroup(group, heartbeat.group()));
         var update = new ShareGroupUpdate(shareGroup, context);
         var refusal = heartbeat.epoch() == ConsumerGroupMember.LEAVE_GROUP_EPOCH
                 ? leave(update, heartbeat)
                 : heartbeat(update, heartbeat);
-        return refusal == null ? update.decision() : refused(heartbeat, refusal);
+        return refusal == null ? update.decision() : Decision.reply(heartbeat.token(), refusal);
     }
 
     /// The session of a member timed out.
@@ -56,11 +55,6 @@ public final class ShareHeartbeatRules {
         var update = new ShareGroupUpdate(group, context);
         remove(update, member);
         return update.decision();
-    }
-
-    private static Decision<GroupCommand, GroupRecord, GroupResponse> refused(
-            ShareGroupHeartbeat heartbeat, Refused refusal) {
-        return ConsumerHeartbeatRules.refused(heartbeat.token(), refusal);
     }
 
     /// Names the first field with an invalid value, and says why; empty if there is none.
@@ -161,6 +155,6 @@ public final class ShareHeartbeatRules {
     }
 
     private static Refused unknownMember(ShareGroupHeartbeat heartbeat) {
-        return ConsumerHeartbeatRules.unknownMember(heartbeat.group(), heartbeat.memberId());
+        return Refused.unknownMember(heartbeat.group(), heartbeat.memberId());
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.coordinator.group.share;
 
 import io.millrace.coordinator.assign.PartitionSet;
-import io.millrace.coordinator.group.consumer.GroupDescriptions;
 import io.millrace.coordinator.group.state.ClusterView;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupCommand;
@@ -62,20 +61,20 @@ public final class ShareStateRules {
 
     static Decision<GroupCommand, GroupRecord, GroupResponse> decide(@Nullable Group group, FindShareState find) {
         var found = group instanceof ShareGroup shareGroup ? shareGroup.statePartitions() : StatePartitions.NONE;
-        return reply(find.token(), new ShareStateFound(found));
+        return Decision.reply(find.token(), new ShareStateFound(found));
     }
 
     static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
             @Nullable Group group, AddShareState add, ClusterView cluster) {
         if (group != null) {
             var refusal = refusal(group, add.group());
-            if (refusal != null) return reply(add.token(), refusal);
+            if (refusal != null) return Decision.reply(add.token(), refusal);
         }
         var before = group instanceof ShareGroup shareGroup ? shareGroup.statePartitions() : StatePartitions.NONE;
         // the caller may know a topic earlier than this coordinator
         boolean isTooEarly = !before.deleting().isEmpty()
                 || add.partitions().byTopic().keySet().stream().anyMatch(id -> cluster.topic(id) == null);
-        if (isTooEarly) return reply(add.token(), new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
+        if (isTooEarly) return Decision.reply(add.token(), new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
         var after = before.with(withOthersOfNewTopics(add.partitions(), before, cluster), cluster);
         List<GroupRecord> records =
                 after.equals(before) ? List.of() : List.of(new ShareGroupStatePartitionMetadata(add.group(), after));
@@ -110,7 +109,8 @@ public final class ShareStateRules {
 
     /// Deletes a group without members.
     public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(ShareGroup group, Delete delete) {
-        if (group.isCreatingState()) return reply(delete.token(), new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
+        if (group.isCreatingState())
+            return Decision.reply(delete.token(), new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
         var topicIds = group.statePartitions().topics().keySet();
         return topicIds.isEmpty() ? deleteGroup(group, delete) : deleteState(group, topicIds, delete);
     }
@@ -118,13 +118,13 @@ public final class ShareStateRules {
     static Decision<GroupCommand, GroupRecord, GroupResponse> decide(@Nullable Group group, DeleteShareOffsets delete) {
         var refusal = refusal(group, delete.group());
         if (refusal != null || !(group instanceof ShareGroup shareGroup))
-            return reply(delete.token(), refusal == null ? new Refused(Errors.GROUP_ID_NOT_FOUND) : refusal);
+            return Decision.reply(delete.token(), refusal == null ? new Refused(Errors.GROUP_ID_NOT_FOUND) : refusal);
         if (shareGroup.isCreatingState())
-            return reply(delete.token(), new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
+            return Decision.reply(delete.token(), new Refused(Errors.COORDINATOR_LOAD_IN_PROGRESS));
         var topicIds = new TreeSet<>(shareGroup.statePartitions().topics().keySet());
         topicIds.retainAll(delete.topicIds());
         return topicIds.isEmpty()
-                ? reply(delete.token(), new ShareOffsetsDeleted(Map.of()))
+                ? Decision.reply(delete.token(), new ShareOffsetsDeleted(Map.of()))
                 : deleteState(shareGroup, topicIds, delete);
     }
 
@@ -162,7 +162,7 @@ public final class ShareStateRules {
 
     /// Why the offsets of a group cannot be changed; null if they can.
     private static @Nullable Refused refusal(@Nullable Group group, String id) {
-        if (!(group instanceof ShareGroup)) return GroupDescriptions.notAShareGroup(group, id);
+        if (!(group instanceof ShareGroup)) return ShareGroupRules.notAShareGroup(group, id);
         return group.isEmpty() ? null : new Refused(Errors.NON_EMPTY_GROUP);
     }
 
@@ -200,9 +200,5 @@ public final class ShareStateRules {
                 .filter(code -> code != Errors.NONE)
                 .findFirst()
                 .orElse(Errors.GROUP_ID_NOT_FOUND);
-    }
-
-    private static Decision<GroupCommand, GroupRecord, GroupResponse> reply(long token, GroupResponse response) {
-        return new Decision<>(List.of(), List.of(new Reply<>(token, response)));
     }
 }

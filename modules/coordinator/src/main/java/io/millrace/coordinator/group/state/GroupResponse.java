@@ -20,6 +20,16 @@ public sealed interface GroupResponse {
         public Refused(Errors code) {
             this(code, null);
         }
+
+        /// For a group in which the server assigns, and a member that it does not have.
+        public static Refused unknownMember(String group, String memberId) {
+            return new Refused(Errors.UNKNOWN_MEMBER_ID, "group '%s' has no member '%s'".formatted(group, memberId));
+        }
+
+        /// For a group that does not exist; the reason is Kafka's.
+        public static Refused groupNotFound(String group) {
+            return new Refused(Errors.GROUP_ID_NOT_FOUND, "Group %s not found.".formatted(group));
+        }
     }
 
     /// Success, without data.

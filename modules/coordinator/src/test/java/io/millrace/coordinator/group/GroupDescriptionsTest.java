@@ -1,10 +1,9 @@
-package io.millrace.coordinator.group.consumer;
+package io.millrace.coordinator.group;
 
 import static io.millrace.coordinator.group.GroupStateMachineHost.bytes;
 import static io.millrace.coordinator.group.GroupStateMachineHost.memberRef;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.coordinator.group.GroupStateMachineHost;
 import io.millrace.coordinator.group.state.GroupCommand;
 import io.millrace.coordinator.group.state.GroupResponse.Described;
 import io.millrace.coordinator.group.state.GroupResponse.Listed;

@@ -1,6 +1,5 @@
-package io.millrace.coordinator.group.consumer;
+package io.millrace.coordinator.group;
 
-import io.millrace.coordinator.assign.Assignor;
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.ClassicGroupMetadata;
 import io.millrace.coordinator.group.state.ClassicGroupState;
@@ -20,13 +19,10 @@ import io.millrace.coordinator.group.state.GroupResponse.DescribedMember;
 import io.millrace.coordinator.group.state.GroupResponse.Listed;
 import io.millrace.coordinator.group.state.GroupResponse.ListedGroup;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
-import io.millrace.coordinator.group.state.GroupResponse.ShareGroupDescribed;
 import io.millrace.coordinator.group.state.OpaqueBytes;
 import io.millrace.coordinator.group.state.ServerAssignedGroupUpdate;
 import io.millrace.coordinator.group.state.ShareGroup;
-import io.millrace.coordinator.group.state.ShareGroupCommand.DescribeShareGroup;
 import io.millrace.model.statemachine.Decision;
-import io.millrace.model.statemachine.Effect.Reply;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -36,8 +32,8 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides requests that list and describe groups.
-public final class GroupDescriptions {
+/// Decides requests that list groups of all kinds, and that describe classic groups and consumer groups.
+final class GroupDescriptions {
 
     private static final String CLASSIC = "classic";
     private static final String CONSUMER = "consumer";
@@ -45,17 +41,17 @@ public final class GroupDescriptions {
     private GroupDescriptions() {}
 
     /// Describes classic groups only; consumer groups have an API of their own.
-    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(@Nullable Group group, Describe describe) {
+    static Decision<GroupCommand, GroupRecord, GroupResponse> decide(@Nullable Group group, Describe describe) {
         var response = group instanceof ClassicGroup classicGroup
                 ? describe(classicGroup)
                 : new Described(Errors.GROUP_ID_NOT_FOUND, describe.group(), "Dead", "", "", List.of());
-        return new Decision<>(List.of(), List.of(new Reply<>(describe.token(), response)));
+        return Decision.reply(describe.token(), response);
     }
 
-    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
+    static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
             @Nullable Group group, DescribeConsumers describe, ServerAssignedGroupUpdate.Context context) {
         if (!(group instanceof ConsumerGroup consumerGroup)) {
-            return ConsumerHeartbeatRules.refused(describe.token(), Errors.GROUP_ID_NOT_FOUND);
+            return Decision.reply(describe.token(), Refused.groupNotFound(describe.group()));
         }
         var members = consumerGroup.members().values().stream()
                 .map(member ->
@@ -68,27 +64,7 @@ public final class GroupDescriptions {
                 consumerGroup.assignment().epoch(),
                 new ConsumerGroupUpdate(consumerGroup, context).preferredAssignor(),
                 members);
-        return new Decision<>(List.of(), List.of(new Reply<>(describe.token(), response)));
-    }
-
-    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(
-            @Nullable Group group, DescribeShareGroup describe) {
-        if (!(group instanceof ShareGroup shareGroup))
-            return ConsumerHeartbeatRules.refused(describe.token(), notAShareGroup(group, describe.group()));
-        var response = new ShareGroupDescribed(
-                shareGroup.id(),
-                shareGroup.kafkaState(),
-                shareGroup.epoch().number(),
-                shareGroup.assignment().epoch(),
-                Assignor.SIMPLE.kafkaName(),
-                List.copyOf(shareGroup.members().values()));
-        return new Decision<>(List.of(), List.of(new Reply<>(describe.token(), response)));
-    }
-
-    /// The refusal of a request about share groups; its reason is Kafka's.
-    public static Refused notAShareGroup(@Nullable Group group, String id) {
-        var reason = group == null ? "Group %s not found." : "Group %s is not a share group.";
-        return new Refused(Errors.GROUP_ID_NOT_FOUND, reason.formatted(id));
+        return Decision.reply(describe.token(), response);
     }
 
     private static Described describe(ClassicGroup group) {
@@ -112,7 +88,7 @@ public final class GroupDescriptions {
                 members);
     }
 
-    public static Decision<GroupCommand, GroupRecord, GroupResponse> decide(Collection<Group> groups, ListAll list) {
+    static Decision<GroupCommand, GroupRecord, GroupResponse> decide(Collection<Group> groups, ListAll list) {
         var states = toLowerCase(list.states());
         var types = toLowerCase(list.types());
         var listed = new ArrayList<ListedGroup>();
@@ -122,7 +98,7 @@ public final class GroupDescriptions {
             if (!states.isEmpty() && !states.contains(description.state().toLowerCase(Locale.ROOT))) continue;
             listed.add(description);
         }
-        return new Decision<>(List.of(), List.of(new Reply<>(list.token(), new Listed(listed))));
+        return Decision.reply(list.token(), new Listed(listed));
     }
 
     private static ListedGroup toListedGroup(Group group) {
