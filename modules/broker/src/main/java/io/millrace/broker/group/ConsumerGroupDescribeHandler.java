@@ -5,12 +5,10 @@ import io.millrace.coordinator.group.state.GroupCommand.DescribeConsumers;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.ConsumersDescribed;
 import io.millrace.coordinator.group.state.GroupResponse.DescribedConsumer;
-import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.RequestContext;
-import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -18,7 +16,6 @@ import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignm
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.TopicPartitions;
-import org.apache.kafka.common.protocol.Errors;
 
 /// ConsumerGroupDescribe, versions 0 and 1: describes groups of the new consumer protocol (KIP-848).
 public final class ConsumerGroupDescribeHandler
@@ -46,27 +43,19 @@ public final class ConsumerGroupDescribeHandler
 
     private static DescribedGroup response(
             RequestContext context, String group, boolean includeOperations, GroupResponse result) {
-        return switch (result) {
-            case ConsumersDescribed described -> {
-                var response = described(context, described);
-                if (includeOperations) response.setAuthorizedOperations(AuthorizedOperations.ofGroup(context, group));
-                yield response;
-            }
-            case Refused refused -> {
-                short code = GroupErrorMapping.toClientCode(context, refused.code());
-                yield new DescribedGroup()
+        return GroupResponses.translate(
+                context,
+                result,
+                ConsumersDescribed.class,
+                described -> described(context, described, includeOperations),
+                (code, text) -> new DescribedGroup()
                         .setGroupId(group)
                         .setErrorCode(code)
-                        .setErrorMessage(
-                                code == Errors.GROUP_ID_NOT_FOUND.code()
-                                        ? "Group " + group + " not found."
-                                        : Errors.forCode(code).message());
-            }
-            default -> throw GroupErrorMapping.unexpectedResponse(result);
-        };
+                        .setErrorMessage(text));
     }
 
-    private static DescribedGroup described(RequestContext context, ConsumersDescribed described) {
+    private static DescribedGroup described(
+            RequestContext context, ConsumersDescribed described, boolean includeOperations) {
         var response = new DescribedGroup()
                 .setGroupId(described.group())
                 .setGroupState(described.state())
@@ -74,6 +63,8 @@ public final class ConsumerGroupDescribeHandler
                 .setAssignmentEpoch(described.assignmentEpoch())
                 .setAssignorName(described.assignor());
         for (var member : described.members()) response.members().add(member(context, member));
+        if (includeOperations)
+            response.setAuthorizedOperations(AuthorizedOperations.ofGroup(context, described.group()));
         return response;
     }
 
@@ -93,19 +84,12 @@ public final class ConsumerGroupDescribeHandler
                 .setMemberType(metadata.classic() == null ? CONSUMER : CLASSIC);
     }
 
-    /// Leaves out deleted topics: the response needs their names.
-    private static Assignment assignment(RequestContext context, PartitionSet partitions) {
-        var assignment = new Assignment();
-        partitions
-                .byTopic()
-                .forEach((id, numbers) -> context.image()
-                        .readableTopic(id)
-                        .ifPresent(topic -> assignment
-                                .topicPartitions()
-                                .add(new TopicPartitions()
-                                        .setTopicId(id)
-                                        .setTopicName(topic.name())
-                                        .setPartitions(new ArrayList<>(numbers)))));
-        return assignment;
+    private static Assignment assignment(RequestContext context, PartitionSet assigned) {
+        var topics = GroupResponses.namedTopics(
+                context,
+                assigned,
+                (id, name, partitions) ->
+                        new TopicPartitions().setTopicId(id).setTopicName(name).setPartitions(partitions));
+        return new Assignment().setTopicPartitions(topics);
     }
 }

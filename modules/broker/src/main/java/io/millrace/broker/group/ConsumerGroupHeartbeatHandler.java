@@ -8,12 +8,9 @@ import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
 import io.millrace.coordinator.group.state.GroupCommand.MemberUpdate;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.HeartbeatAccepted;
-import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
-import io.millrace.request.coordinator.GroupErrorMapping;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -78,31 +75,25 @@ public final class ConsumerGroupHeartbeatHandler
     }
 
     private static ConsumerGroupHeartbeatResponseData response(RequestContext context, GroupResponse result) {
-        return switch (result) {
-            case HeartbeatAccepted accepted ->
-                new ConsumerGroupHeartbeatResponseData()
+        return GroupResponses.translate(
+                context,
+                result,
+                HeartbeatAccepted.class,
+                accepted -> new ConsumerGroupHeartbeatResponseData()
                         .setMemberId(accepted.memberId())
                         .setMemberEpoch(accepted.epoch())
                         .setHeartbeatIntervalMs(accepted.heartbeatIntervalMs())
-                        .setAssignment(assignment(accepted.assignment()));
-            case Refused refused -> {
-                short code = GroupErrorMapping.toClientCode(context, refused.code());
-                yield new ConsumerGroupHeartbeatResponseData()
+                        .setAssignment(assignment(accepted.assignment())),
+                (code, text) -> new ConsumerGroupHeartbeatResponseData()
                         .setErrorCode(code)
-                        .setErrorMessage(GroupErrorMapping.messageOf(code, refused.reason()));
-            }
-            default -> throw GroupErrorMapping.unexpectedResponse(result);
-        };
+                        .setErrorMessage(text));
     }
 
-    private static @Nullable Assignment assignment(@Nullable PartitionSet partitions) {
-        if (partitions == null) return null;
-        var assignment = new Assignment();
-        partitions
-                .byTopic()
-                .forEach((topicId, numbers) -> assignment
-                        .topicPartitions()
-                        .add(new TopicPartitions().setTopicId(topicId).setPartitions(new ArrayList<>(numbers))));
-        return assignment;
+    private static @Nullable Assignment assignment(@Nullable PartitionSet assigned) {
+        if (assigned == null) return null;
+        var topics = GroupResponses.topics(
+                assigned,
+                (id, partitions) -> new TopicPartitions().setTopicId(id).setPartitions(partitions));
+        return new Assignment().setTopicPartitions(topics);
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.broker.group;
 
 import static io.millrace.broker.group.GroupRecordFields.OPTIONAL_FIELD_TAG;
-import static io.millrace.broker.group.GroupRecordFields.assignmentValue;
 import static io.millrace.broker.group.GroupRecordFields.finishValue;
 import static io.millrace.broker.group.GroupRecordFields.key;
+import static io.millrace.broker.group.GroupRecordFields.logRecord;
 import static io.millrace.broker.group.GroupRecordFields.newValue;
 import static io.millrace.broker.group.GroupRecordFields.readAssignment;
 import static io.millrace.broker.group.GroupRecordFields.readInts;
@@ -13,7 +13,6 @@ import static io.millrace.broker.group.GroupRecordFields.readPartitions;
 import static io.millrace.broker.group.GroupRecordFields.readValue;
 import static io.millrace.broker.group.GroupRecordFields.writeInts;
 import static io.millrace.broker.group.GroupRecordFields.writeNames;
-import static io.millrace.broker.group.GroupRecordFields.writePartitions;
 
 import io.millrace.coordinator.group.state.AssignmentProtocol;
 import io.millrace.coordinator.group.state.ConsumerGroupMember.ClassicMetadata;
@@ -65,34 +64,34 @@ final class ConsumerGroupRecordCodec {
         var group = record.group();
         return switch (record) {
             case GroupMetadata(var _, var epoch) ->
-                LogRecord.of(timestampMs, key(GROUP_METADATA, group), epoch == null ? null : value(epoch));
+                logRecord(timestampMs, key(GROUP_METADATA, group), epoch, ConsumerGroupRecordCodec::value);
             case PartitionMetadata(var _, boolean exists) -> {
                 if (exists) throw new IllegalArgumentException("only tombstones of this type are written: " + record);
                 yield LogRecord.of(timestampMs, key(PARTITION_METADATA, group), null);
             }
             case MemberMetadata(var _, var member, var metadata) ->
-                LogRecord.of(
-                        timestampMs, key(MEMBER_METADATA, group, member), metadata == null ? null : value(metadata));
+                logRecord(timestampMs, key(MEMBER_METADATA, group, member), metadata, ConsumerGroupRecordCodec::value);
             case TargetAssignmentMetadata(var _, var assignment) ->
-                LogRecord.of(
+                logRecord(
                         timestampMs,
                         key(TARGET_ASSIGNMENT_METADATA, group),
-                        assignment == null ? null : assignmentValue(assignment));
+                        assignment,
+                        GroupRecordFields::assignmentValue);
             case TargetAssignmentMember(var _, var member, var target) ->
-                LogRecord.of(
+                logRecord(
                         timestampMs,
                         key(TARGET_ASSIGNMENT_MEMBER, group, member),
-                        target == null
-                                ? null
-                                : writePartitions(newValue(), target).varint(0).toBuffer());
+                        target,
+                        GroupRecordFields::targetValue);
             case CurrentMemberAssignment(var _, var member, var current) ->
-                LogRecord.of(
+                logRecord(
                         timestampMs,
                         key(CURRENT_MEMBER_ASSIGNMENT, group, member),
-                        current == null ? null : value(current));
+                        current,
+                        ConsumerGroupRecordCodec::value);
             case RegularExpression(var _, var regex, var resolved) ->
-                LogRecord.of(
-                        timestampMs, key(REGULAR_EXPRESSION, group, regex), resolved == null ? null : value(resolved));
+                logRecord(
+                        timestampMs, key(REGULAR_EXPRESSION, group, regex), resolved, ConsumerGroupRecordCodec::value);
             case Ephemeral _ ->
                 throw new IllegalArgumentException("this record is never written to the log: " + record);
         };

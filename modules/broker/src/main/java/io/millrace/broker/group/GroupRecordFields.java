@@ -2,6 +2,7 @@ package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.state.ConsumerGroupRecord.Assignment;
+import io.millrace.model.record.LogRecord;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;
@@ -9,6 +10,7 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,12 @@ final class GroupRecordFields {
         var key = new KafkaFieldWriter().int16(type);
         for (var name : names) key.string(name);
         return key.toBuffer();
+    }
+
+    /// A record with this key; a tombstone if `value` is null.
+    static <V> LogRecord logRecord(
+            long timestampMs, ByteBuffer key, @Nullable V value, Function<V, ByteBuffer> encoder) {
+        return LogRecord.of(timestampMs, key, value == null ? null : encoder.apply(value));
     }
 
     static KafkaFieldWriter newValue() {
@@ -57,6 +65,11 @@ final class GroupRecordFields {
 
     static ByteBuffer assignmentValue(Assignment assignment) {
         return finishValue(newValue().int32(assignment.epoch()), assignment.timeMs());
+    }
+
+    /// The value with the target assignment of a member.
+    static ByteBuffer targetValue(PartitionSet target) {
+        return writePartitions(newValue(), target).varint(0).toBuffer();
     }
 
     static Assignment readAssignment(KafkaFieldReader in) {

@@ -2,7 +2,6 @@ package io.millrace.broker.group;
 
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.state.GroupResponse;
-import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.GroupResponse.ShareGroupDescribed;
 import io.millrace.coordinator.group.state.ShareGroupCommand.DescribeShareGroup;
 import io.millrace.coordinator.group.state.ShareGroupMember;
@@ -10,7 +9,6 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.RequestContext;
-import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.ArrayList;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
@@ -42,24 +40,19 @@ public final class ShareGroupDescribeHandler
 
     private static DescribedGroup response(
             RequestContext context, String group, boolean includeOperations, GroupResponse result) {
-        return switch (result) {
-            case ShareGroupDescribed described -> {
-                var response = described(context, described);
-                if (includeOperations) response.setAuthorizedOperations(AuthorizedOperations.ofGroup(context, group));
-                yield response;
-            }
-            case Refused refused -> {
-                short code = GroupErrorMapping.toClientCode(context, refused.code());
-                yield new DescribedGroup()
+        return GroupResponses.translate(
+                context,
+                result,
+                ShareGroupDescribed.class,
+                described -> described(context, described, includeOperations),
+                (code, text) -> new DescribedGroup()
                         .setGroupId(group)
                         .setErrorCode(code)
-                        .setErrorMessage(GroupErrorMapping.messageOf(code, refused.reason()));
-            }
-            default -> throw GroupErrorMapping.unexpectedResponse(result);
-        };
+                        .setErrorMessage(text));
     }
 
-    private static DescribedGroup described(RequestContext context, ShareGroupDescribed described) {
+    private static DescribedGroup described(
+            RequestContext context, ShareGroupDescribed described, boolean includeOperations) {
         var response = new DescribedGroup()
                 .setGroupId(described.group())
                 .setGroupState(described.state())
@@ -67,6 +60,8 @@ public final class ShareGroupDescribeHandler
                 .setAssignmentEpoch(described.assignmentEpoch())
                 .setAssignorName(described.assignor());
         for (var member : described.members()) response.members().add(member(context, member));
+        if (includeOperations)
+            response.setAuthorizedOperations(AuthorizedOperations.ofGroup(context, described.group()));
         return response;
     }
 
@@ -82,19 +77,12 @@ public final class ShareGroupDescribeHandler
                 .setAssignment(assignment(context, member.currentAssignment().partitions()));
     }
 
-    /// Leaves out deleted topics: the response needs their names.
-    private static Assignment assignment(RequestContext context, PartitionSet partitions) {
-        var assignment = new Assignment();
-        for (var assigned : partitions.byTopic().entrySet()) {
-            var topic = context.image().readableTopic(assigned.getKey());
-            if (topic.isEmpty()) continue;
-            assignment
-                    .topicPartitions()
-                    .add(new TopicPartitions()
-                            .setTopicId(assigned.getKey())
-                            .setTopicName(topic.get().name())
-                            .setPartitions(new ArrayList<>(assigned.getValue())));
-        }
-        return assignment;
+    private static Assignment assignment(RequestContext context, PartitionSet assigned) {
+        var topics = GroupResponses.namedTopics(
+                context,
+                assigned,
+                (id, name, partitions) ->
+                        new TopicPartitions().setTopicId(id).setTopicName(name).setPartitions(partitions));
+        return new Assignment().setTopicPartitions(topics);
     }
 }

@@ -10,8 +10,6 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
-import io.millrace.request.coordinator.GroupErrorMapping;
-import java.util.ArrayList;
 import java.util.TreeSet;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
@@ -68,31 +66,24 @@ public final class ShareGroupHeartbeatHandler
     }
 
     private static ShareGroupHeartbeatResponseData response(RequestContext context, GroupResponse result) {
-        return switch (result) {
-            case HeartbeatAccepted accepted ->
-                new ShareGroupHeartbeatResponseData()
+        return GroupResponses.translate(
+                context,
+                result,
+                HeartbeatAccepted.class,
+                accepted -> new ShareGroupHeartbeatResponseData()
                         .setMemberId(accepted.memberId())
                         .setMemberEpoch(accepted.epoch())
                         .setHeartbeatIntervalMs(accepted.heartbeatIntervalMs())
-                        .setAssignment(assignment(accepted.assignment()));
-            case Refused refused -> {
-                short code = GroupErrorMapping.toClientCode(context, refused.code());
-                yield new ShareGroupHeartbeatResponseData()
-                        .setErrorCode(code)
-                        .setErrorMessage(GroupErrorMapping.messageOf(code, refused.reason()));
-            }
-            default -> throw GroupErrorMapping.unexpectedResponse(result);
-        };
+                        .setAssignment(assignment(accepted.assignment())),
+                (code, text) ->
+                        new ShareGroupHeartbeatResponseData().setErrorCode(code).setErrorMessage(text));
     }
 
-    private static @Nullable Assignment assignment(@Nullable PartitionSet partitions) {
-        if (partitions == null) return null;
-        var assignment = new Assignment();
-        partitions
-                .byTopic()
-                .forEach((topicId, numbers) -> assignment
-                        .topicPartitions()
-                        .add(new TopicPartitions().setTopicId(topicId).setPartitions(new ArrayList<>(numbers))));
-        return assignment;
+    private static @Nullable Assignment assignment(@Nullable PartitionSet assigned) {
+        if (assigned == null) return null;
+        var topics = GroupResponses.topics(
+                assigned,
+                (id, partitions) -> new TopicPartitions().setTopicId(id).setPartitions(partitions));
+        return new Assignment().setTopicPartitions(topics);
     }
 }

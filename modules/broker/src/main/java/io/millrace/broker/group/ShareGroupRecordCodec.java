@@ -1,7 +1,7 @@
 package io.millrace.broker.group;
 
-import static io.millrace.broker.group.GroupRecordFields.assignmentValue;
 import static io.millrace.broker.group.GroupRecordFields.key;
+import static io.millrace.broker.group.GroupRecordFields.logRecord;
 import static io.millrace.broker.group.GroupRecordFields.newValue;
 import static io.millrace.broker.group.GroupRecordFields.readAssignment;
 import static io.millrace.broker.group.GroupRecordFields.readInts;
@@ -54,32 +54,29 @@ final class ShareGroupRecordCodec {
         var group = record.group();
         return switch (record) {
             case ShareGroupMetadata(var _, var epoch) ->
-                LogRecord.of(timestampMs, key(GROUP_METADATA, group), epoch == null ? null : value(epoch));
+                logRecord(timestampMs, key(GROUP_METADATA, group), epoch, ShareGroupRecordCodec::value);
             case ShareGroupMemberMetadata(var _, var member, var metadata) ->
-                LogRecord.of(
-                        timestampMs, key(MEMBER_METADATA, group, member), metadata == null ? null : value(metadata));
+                logRecord(timestampMs, key(MEMBER_METADATA, group, member), metadata, ShareGroupRecordCodec::value);
             case ShareGroupTargetAssignmentMetadata(var _, var assignment) ->
-                LogRecord.of(
+                logRecord(
                         timestampMs,
                         key(TARGET_ASSIGNMENT_METADATA, group),
-                        assignment == null ? null : assignmentValue(assignment));
+                        assignment,
+                        GroupRecordFields::assignmentValue);
             case ShareGroupTargetAssignmentMember(var _, var member, var target) ->
-                LogRecord.of(
+                logRecord(
                         timestampMs,
                         key(TARGET_ASSIGNMENT_MEMBER, group, member),
-                        target == null
-                                ? null
-                                : writePartitions(newValue(), target).varint(0).toBuffer());
+                        target,
+                        GroupRecordFields::targetValue);
             case ShareGroupCurrentMemberAssignment(var _, var member, var current) ->
-                LogRecord.of(
+                logRecord(
                         timestampMs,
                         key(CURRENT_MEMBER_ASSIGNMENT, group, member),
-                        current == null ? null : value(current));
+                        current,
+                        ShareGroupRecordCodec::value);
             case ShareGroupStatePartitionMetadata(var _, var partitions) ->
-                LogRecord.of(
-                        timestampMs,
-                        key(STATE_PARTITION_METADATA, group),
-                        partitions == null ? null : value(partitions));
+                logRecord(timestampMs, key(STATE_PARTITION_METADATA, group), partitions, ShareGroupRecordCodec::value);
         };
     }
 

@@ -4,8 +4,10 @@
 /// `__consumer_offsets`. The rules of groups are in `io.millrace.coordinator.group`, not here.
 ///
 /// - **Requests** the handlers translate a request into a group command and route it with [GroupCommandRouter];
-///   [OffsetCommitEntries] and [OffsetCommitTxnVerifier] serve the two that commit offsets.
-/// - **Records** [GroupRecordCodec], [ConsumerGroupRecordCodec] and [ShareGroupRecordCodec] write them as Kafka does.
+///   [OffsetCommitEntries] and [OffsetCommitTxnVerifier] serve the two that commit offsets, and
+///   [GroupResponses] the handlers for consumer groups and share groups.
+/// - **Records** [GroupRecordCodec], [ConsumerGroupRecordCodec] and [ShareGroupRecordCodec] write them as Kafka does;
+///   [GroupRecordFields] has what the last two share.
 /// - **Cluster metadata** [ImageClusterView] is the part that groups see.
 /// - **Background** [GroupTaskExecutor] runs long computations; [GroupLagMonitor] and [PartitionLag] export lag.
 /// - **State of share groups** is in `queue.sharestate`; [PartitionEnds] finds the ends of partitions on other nodes.
