@@ -15,7 +15,7 @@
 ///   [PartitionMaintenance], [PartitionMetrics]
 /// - Records that are delivered later: [DelayedAppends], [DelayedRecords]
 /// - Views: [FilteredRead], [RecentSelections]
-/// - The partitions of one event loop: [Shard], [Shards], [LocalPartitions], [PartitionSlot],
+/// - The partitions of one event loop: [Shard], [Shards], [PerShard], [LocalPartitions], [PartitionSlot],
 ///   [PartitionLifecycle], [ShardContext], [ShardReplication], [MovedReplicaDeletion], [DirectoryMoves]
 /// - Leading: [ReplicaRole], [PartitionLeadership], [LeaderState], [ReplicaProgress], [IsrUpdater]
 /// - Following: [FollowerState], [ReplicaFetchers], [ReplicaFetcher], [CatchUpThrottle], [FetchedBacklog],

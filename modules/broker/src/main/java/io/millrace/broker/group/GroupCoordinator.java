@@ -20,6 +20,7 @@ import io.millrace.queue.retention.ConsumerRetention;
 import io.millrace.queue.retention.GroupPositionsHandler;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.replica.Partition;
+import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
@@ -55,42 +56,32 @@ public final class GroupCoordinator
 
     private final CoordinatorRuntime<GroupStateMachine, GroupCommand, GroupRecord, GroupResponse> coordinators;
 
-    /// Indexed by event loop.
-    private final List<GroupLagMonitor> lagMonitors = new ArrayList<>();
-
-    /// Indexed by event loop.
-    private final List<ShareGroupProgress> shareGroups = new ArrayList<>();
-
-    /// Indexed by event loop.
-    private final List<BrokerClients> clients = new ArrayList<>();
-
+    private final PerShard<GroupLagMonitor> lagMonitors;
+    private final PerShard<ShareGroupProgress> shareGroups;
+    private final PerShard<BrokerClients> clients;
     private final ConsumerRetention consumerRetention;
 
     /// @param shareStates the state of share groups
     public GroupCoordinator(
             ShardContext context, Shards shards, GroupCoordinatorConfig config, ShareStateStore shareStates) {
-        var kind = new Kind(config, FileTaskRunner.of(context), shareStates, partitionEnds());
+        this.clients = BrokerClients.perShard(context, shards, "group lag");
+        var fileTasks = FileTaskRunner.of(context);
+        var kind = new Kind(config, fileTasks, shareStates, partitionEnds());
         this.coordinators = new CoordinatorRuntime<>(kind, context, shards);
         var measuredOnNode = new AtomicInteger();
-        for (var shard : shards.all()) {
-            clients.add(BrokerClients.of(context, shards, shard, "group lag"));
-            lagMonitors.add(new GroupLagMonitor(
-                    shards,
-                    shard,
-                    FileTaskRunner.of(context),
-                    partitionEnds(),
-                    context.clock(),
-                    context.metrics(),
-                    measuredOnNode));
-            shareGroups.add(new ShareGroupProgress(shareStates, shard));
-            shard.loop().execute(() -> scheduleLagMeasurement(shard));
-        }
-        consumerRetention = new ConsumerRetention(context.nodeId(), shards, clients.getFirst(), context.metrics());
+        this.lagMonitors = new PerShard<>(
+                shards,
+                shard -> new GroupLagMonitor(
+                        shards, shard, fileTasks, partitionEnds(), context.clock(), context.metrics(), measuredOnNode));
+        this.shareGroups = new PerShard<>(shards, shard -> new ShareGroupProgress(shareStates, shard));
+        for (var shard : shards.all()) shard.loop().execute(() -> scheduleLagMeasurement(shard));
+        this.consumerRetention =
+                new ConsumerRetention(context.nodeId(), shards, clients.all().getFirst(), context.metrics());
     }
 
     /// The ends of partitions, from which the lag of groups is computed.
     public PartitionEnds partitionEnds() {
-        return new RemotePartitionEnds(caller -> clients.get(caller.loop().index()));
+        return new RemotePartitionEnds(clients::of);
     }
 
     /// Starts and stops coordinators according to the partitions that this node leads, and deletes the committed
@@ -116,9 +107,9 @@ public final class GroupCoordinator
     /// Closes the shard's coordinators and clients when the node shuts down. Called on the shard's loop.
     public void close(Shard shard) {
         coordinators.close(shard);
-        lagMonitor(shard).removeAll();
+        lagMonitors.of(shard).removeAll();
         consumerRetention.close(shard);
-        clients.get(shard.loop().index()).close();
+        clients.of(shard).close();
     }
 
     @Override
@@ -151,14 +142,10 @@ public final class GroupCoordinator
         return coordinators.endTransaction(owner, partition, end, timeoutMs);
     }
 
-    private GroupLagMonitor lagMonitor(Shard shard) {
-        return lagMonitors.get(shard.loop().index());
-    }
-
     private void scheduleLagMeasurement(Shard shard) {
         shard.loop().schedule(LAG_INTERVAL_NS, () -> {
             scheduleLagMeasurement(shard);
-            var progress = shareGroups.get(shard.loop().index());
+            var progress = shareGroups.of(shard);
             var sources = new ArrayList<GroupLagMonitor.Source>(List.of(progress::readOffsets));
             var coordinated = new ArrayList<GroupStateMachine>();
             for (var coordinator : coordinators.coordinatorsOn(shard)) {
@@ -168,7 +155,7 @@ public final class GroupCoordinator
                 sources.add(reader -> groups.forEachOffset((group, topic, partition, offset) ->
                         reader.onOffset(group, topic, partition, offset.offset(), 0)));
             }
-            lagMonitor(shard).startRound(sources);
+            lagMonitors.of(shard).startRound(sources);
             progress.refresh(coordinated);
         });
     }

@@ -11,6 +11,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
+import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
@@ -20,7 +21,6 @@ import io.millrace.request.coordinator.CoordinatorKind;
 import io.millrace.request.coordinator.CoordinatorRuntime;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -37,21 +37,18 @@ public final class TransactionCoordinator implements TxnCommandRouter {
 
     private final CoordinatorRuntime<TxnStateMachine, TxnCommand, TxnRecord, TxnResponse> coordinators;
 
-    /// Indexed by event loop, as the two lists below. The response to a marker waits until the marker is
-    /// committed, so markers have clients of their own.
-    private final List<BrokerClients> markerClients = new ArrayList<>();
+    /// The response to a marker waits until the marker is committed, so markers have clients of their own.
+    private final PerShard<BrokerClients> markerClients;
 
-    private final List<BrokerClients> markerRetryClients = new ArrayList<>();
+    private final PerShard<BrokerClients> markerRetryClients;
 
-    private final List<BrokerClients> verificationClients = new ArrayList<>();
+    private final PerShard<BrokerClients> verificationClients;
 
     public TransactionCoordinator(ShardContext context, Shards shards, TxnCoordinatorConfig config) {
         this.coordinators = new CoordinatorRuntime<>(new Kind(config), context, shards);
-        for (var shard : shards.all()) {
-            markerClients.add(BrokerClients.of(context, shards, shard, "markers"));
-            markerRetryClients.add(BrokerClients.of(context, shards, shard, "late markers"));
-            verificationClients.add(BrokerClients.of(context, shards, shard, "transactions"));
-        }
+        this.markerClients = BrokerClients.perShard(context, shards, "markers");
+        this.markerRetryClients = BrokerClients.perShard(context, shards, "late markers");
+        this.verificationClients = BrokerClients.perShard(context, shards, "transactions");
     }
 
     /// Starts and stops coordinators according to the partitions that this node leads. Called on the shard's loop
@@ -63,15 +60,14 @@ public final class TransactionCoordinator implements TxnCommandRouter {
     /// Closes the shard's coordinators and clients when the node shuts down. Called on the shard's loop.
     public void close(Shard shard) {
         coordinators.close(shard);
-        markerClients.get(shard.loop().index()).close();
-        markerRetryClients.get(shard.loop().index()).close();
-        verificationClients.get(shard.loop().index()).close();
+        markerClients.of(shard).close();
+        markerRetryClients.of(shard).close();
+        verificationClients.of(shard).close();
     }
 
     /// The client with which partition leaders verify transactions.
     public TxnCoordinatorClient coordinatorClient() {
-        return new RemoteTxnCoordinatorClient(
-                caller -> verificationClients.get(caller.loop().index()));
+        return new RemoteTxnCoordinatorClient(verificationClients::of);
     }
 
     @Override
@@ -146,15 +142,10 @@ public final class TransactionCoordinator implements TxnCommandRouter {
             return new TxnResponse.Refused(code);
         }
 
-        /// Logs nothing: transactions are too frequent.
-        @Override
-        public void onApplied(TxnRecord record) {}
-
         @Override
         public TaskExecutor<TxnCommand> taskExecutor(
                 Shard shard, PartitionId partition, int epoch, BooleanSupplier isClosed) {
-            int loop = shard.loop().index();
-            return new TxnMarkerSender(shard, epoch, markerClients.get(loop), markerRetryClients.get(loop), isClosed);
+            return new TxnMarkerSender(shard, epoch, markerClients.of(shard), markerRetryClients.of(shard), isClosed);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
+import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
@@ -19,8 +20,6 @@ import io.millrace.request.coordinator.CoordinatorKind;
 import io.millrace.request.coordinator.CoordinatorRuntime;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -34,11 +33,10 @@ public final class ShareCoordinator {
 
     private final CoordinatorRuntime<ShareStateMachine, ShareCommand, ShareRecord, ShareResponse> coordinators;
 
-    /// Indexed by event loop.
-    private final List<ShareStateClient> clients = new ArrayList<>();
+    private final PerShard<ShareStateClient> clients;
 
-    /// Indexed by event loop. Dead letters must not delay the requests about states.
-    private final List<BrokerClients> deadLetterClients = new ArrayList<>();
+    /// Dead letters must not delay the requests about states.
+    private final PerShard<BrokerClients> deadLetterClients;
 
     private final ShardContext context;
     private final Shards shards;
@@ -47,11 +45,10 @@ public final class ShareCoordinator {
         this.context = context;
         this.shards = shards;
         this.coordinators = new CoordinatorRuntime<>(new Kind(config), context, shards);
-        for (var shard : shards.all()) {
-            var brokers = BrokerClients.of(context, shards, shard, "share group state");
-            clients.add(new ShareStateClient(shard, context.nodeId(), context.clock(), brokers));
-            deadLetterClients.add(BrokerClients.of(context, shards, shard, "dead letters"));
-        }
+        var brokers = BrokerClients.perShard(context, shards, "share group state");
+        this.clients = new PerShard<>(
+                shards, shard -> new ShareStateClient(shard, context.nodeId(), context.clock(), brokers.of(shard)));
+        this.deadLetterClients = BrokerClients.perShard(context, shards, "dead letters");
     }
 
     /// Starts and stops coordinators according to the partitions that this node leads. Called on the shard's loop
@@ -63,22 +60,18 @@ public final class ShareCoordinator {
     /// Closes the shard's coordinators and clients when the node shuts down. Called on the shard's loop.
     public void close(Shard shard) {
         coordinators.close(shard);
-        clients.get(shard.loop().index()).close();
-        deadLetterClients.get(shard.loop().index()).close();
+        clients.of(shard).close();
+        deadLetterClients.of(shard).close();
     }
 
     /// The state of all share groups, wherever it is.
     public ShareStateStore stateStore() {
-        return new RemoteShareStateStore(caller -> clients.get(caller.loop().index()));
+        return new RemoteShareStateStore(clients::of);
     }
 
     /// Writes records to the dead-letter topics of their groups.
     public DeadLetters deadLetters(DeadLetterTopics topics) {
-        return new DeadLetterWriter(
-                context,
-                shards,
-                topics,
-                owner -> deadLetterClients.get(owner.loop().index()));
+        return new DeadLetterWriter(context, shards, topics, deadLetterClients::of);
     }
 
     /// Submits a command about a partition to its coordinator. The promise completes on the loop of `caller`: with
@@ -147,10 +140,6 @@ public final class ShareCoordinator {
         public ShareResponse errorResponse(Errors code) {
             return new ShareResponse.Refused(code);
         }
-
-        /// Logs nothing: acknowledgements are too frequent.
-        @Override
-        public void onApplied(ShareRecord record) {}
 
         @Override
         public TaskExecutor<ShareCommand> taskExecutor(

@@ -1,7 +1,7 @@
 package io.millrace.request.coordinator;
 
 import io.millrace.model.Promise;
-import io.millrace.replica.Shard;
+import io.millrace.replica.PerShard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.rpc.BrokerClient;
@@ -30,13 +30,15 @@ public final class BrokerClients {
         this.factory = factory;
     }
 
-    /// The clients of a shard's event loop.
+    /// Creates the clients of each event loop.
     ///
     /// @param purpose for logs and metrics; from a small fixed set
-    public static BrokerClients of(ShardContext context, Shards shards, Shard shard, String purpose) {
-        return new BrokerClients(node -> node == context.nodeId()
-                ? shards.localClient(shard)
-                : context.peers().brokerClient(node, shard.loop(), purpose));
+    public static PerShard<BrokerClients> perShard(ShardContext context, Shards shards, String purpose) {
+        return new PerShard<>(
+                shards,
+                shard -> new BrokerClients(node -> node == context.nodeId()
+                        ? shards.localClient(shard)
+                        : context.peers().brokerClient(node, shard.loop(), purpose)));
     }
 
     public Promise<Outcome> send(int node, ApiKeys api, int version, ApiMessage request, Duration timeout) {

@@ -78,7 +78,7 @@ public interface CoordinatorKind<M extends StateMachine<C, R, A>, C, R, A> {
     A errorResponse(Errors code);
 
     /// The state machine has applied a record. Not called during replay.
-    void onApplied(R record);
+    default void onApplied(R record) {}
 
     /// Creates the executor of the state machine's background tasks.
     ///
