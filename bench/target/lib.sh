@@ -2,7 +2,8 @@
 #
 # A target sets OPTIONS to its options for `millrace start`, in addition to those here.
 # BENCH_STATE is the directory for data, logs and the files `pids` and `bootstrap`; BENCH_PORT the port (19192);
-# BENCH_SETTINGS more settings, as `name=value` separated by spaces.
+# BENCH_SETTINGS more settings, as `name=value` separated by spaces. With BENCH_KEYSTORE, a PKCS12 file whose password
+# is `benchmark`, a node also accepts TLS, on its port plus 9.
 ROOT="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 MILLRACE="$ROOT/dist/target/millrace/bin/millrace"
 BENCH_DIR="${BENCH_DIR:-/tmp/bench}"
@@ -10,7 +11,7 @@ PORT="${BENCH_PORT:-19192}"
 
 need_build() {
   [ -x "$MILLRACE" ] && return
-  echo "no build at $MILLRACE: run mvn -DskipTests package first" >&2
+  echo "no build at $MILLRACE: run bin/millrace prepare first" >&2
   exit 1
 }
 
@@ -28,8 +29,13 @@ start_single() {
 start_node() {
   local state=$1 data=$2 log=$3 port=$4 setting
   shift 4
+  local listen=(--listen "127.0.0.1:$port")
+  if [ -n "${BENCH_KEYSTORE:-}" ]; then
+    listen=(--set "listeners=PLAINTEXT://127.0.0.1:$port,SSL://127.0.0.1:$((port + 9))"
+      --set "ssl.keystore.location=$BENCH_KEYSTORE" --set ssl.keystore.password=benchmark)
+  fi
   for setting in ${BENCH_SETTINGS:-}; do OPTIONS+=(--set "$setting"); done
-  setsid nohup "$MILLRACE" start --data "$state/$data" --listen "127.0.0.1:$port" --http 127.0.0.1:0 \
+  setsid nohup "$MILLRACE" start --data "$state/$data" "${listen[@]}" --http 127.0.0.1:0 \
     --set auto.create.topics.enable=false --set group.initial.rebalance.delay.ms=0 \
     --set log.segment.delete.delay.ms=1000 "$@" "${OPTIONS[@]}" >>"$state/$log" 2>&1 </dev/null &
   echo $!

@@ -19,7 +19,7 @@ class RollingScenario {
     private static final String HEARTBEAT_MS = "300";
 
     /// The longest accepted pause of a partition that moves. The goal is two heartbeats and a second, which
-    /// `bench/coordinators` measures; this limit allows for a machine under load.
+    /// `bench/compare groups` measures; this limit allows for a machine under load.
     private static final int MAX_PAUSE_MS = 20_000;
 
     private static final Map<String, String> SHORT_HEARTBEATS =

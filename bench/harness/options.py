@@ -1,0 +1,21 @@
+"""The options of a run."""
+from dataclasses import dataclass
+
+QUICK_SECONDS = 1
+QUICK_DIVISOR = 100
+
+
+@dataclass(frozen=True)
+class Options:
+    quick: bool
+    only: str | None  # "millrace" or "kafka"
+    retries: int
+    millrace_settings: tuple[str, ...]
+
+    def seconds(self, full):
+        """The duration of a load that lasts `full` seconds in a full run."""
+        return min(full, QUICK_SECONDS) if self.quick else full
+
+    def count(self, full):
+        """The number of records, requests, partitions or rounds, of which a full run has `full`."""
+        return max(1, int(full) // QUICK_DIVISOR if self.quick else int(full))

@@ -1,0 +1,196 @@
+"""The few Kafka requests that the harness itself sends, over a plain socket, so that no JVM has to start."""
+import socket
+import struct
+import time
+from typing import NamedTuple
+
+PRODUCE, FETCH, LIST_OFFSETS, METADATA = 0, 1, 2, 3
+CREATE_TOPICS, DELETE_TOPICS, INCREMENTAL_ALTER_CONFIGS, DESCRIBE_QUORUM = 19, 20, 44, 55
+TOPIC_ALREADY_EXISTS = 36
+
+
+class Partition(NamedTuple):
+    leader: int  # negative if there is none
+    in_sync: list[int]
+
+
+class Metadata(NamedTuple):
+    brokers: dict[int, str]  # host:port by node id
+    partitions: dict[int, Partition]
+
+
+class Connection:
+    """A blocking connection. Errors of the protocol are returned as their codes."""
+
+    def __init__(self, address, timeout_s):
+        host, port = address.rsplit(":", 1)
+        self.socket = socket.create_connection((host, int(port)), timeout_s)
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        self.input = self.socket.makefile("rb")
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.input.close()
+        self.socket.close()
+
+    def metadata(self, topic):
+        r = self._call(METADATA, 7, _array([_string(topic)]) + b"\0")
+        r.take("i")
+
+        def broker():
+            node, host, port, _rack = r.take("i"), r.string(), r.take("i"), r.string()
+            return node, f"{host}:{port}"
+
+        def partition():
+            error, index, leader, _epoch = r.take("hiii")
+            _replicas, in_sync, _offline = (r.array(lambda: r.take("i")) for _ in range(3))
+            return index, Partition(-1 if error else leader, in_sync)
+
+        brokers = dict(r.array(broker))
+        _cluster_id, _controller = r.string(), r.take("i")
+        _topics, _error, _name, _internal = r.take("i"), r.take("h"), r.string(), r.take("b")
+        return Metadata(brokers, dict(r.array(partition)))
+
+    def create_topic(self, name, partitions, replicas, settings):
+        """Returns (error, message)."""
+        pairs = _array([_string(key) + _string(str(value)) for key, value in settings.items()])
+        topic = _string(name) + struct.pack(">ihi", partitions, replicas, 0) + pairs
+        r = self._call(CREATE_TOPICS, 4, _array([topic]) + struct.pack(">ib", 120_000, 0))
+        _throttle_and_count, _name = r.take("ii"), r.string()
+        return r.take("h"), r.string()
+
+    def delete_topic(self, name):
+        r = self._call(DELETE_TOPICS, 3, _array([_string(name)]) + struct.pack(">i", 30_000))
+        _throttle_and_count, _name = r.take("ii"), r.string()
+        return r.take("h")
+
+    def set_topic_setting(self, topic, key, value):
+        """Returns (error, message)."""
+        resource = b"\x02" + _string(topic) + _array([_string(key) + b"\0" + _string(value)])
+        r = self._call(INCREMENTAL_ALTER_CONFIGS, 0, _array([resource]) + b"\0")
+        r.take("ii")
+        return r.take("h"), r.string()
+
+    def produce(self, topic, partitions, batch):
+        """Sends the batch to each partition, with acks=all. Returns {partition: offset} of the acknowledged ones."""
+        data = [struct.pack(">ii", partition, len(batch)) + batch for partition in partitions]
+        r = self._call(PRODUCE, 8, struct.pack(">hhi", -1, -1, 30_000) + _one_topic(topic, data))
+
+        def partition():
+            index, error, offset, *_ = r.take("ihqqq")
+            _record_errors, _message = r.array(lambda: (r.take("i"), r.string())), r.string()
+            return index, error, offset
+
+        return r.values_by_partition(partition)
+
+    def end_offsets(self, topic, partitions):
+        """Returns {partition: end offset}, without the partitions that have an error."""
+        latest = [struct.pack(">iq", partition, -1) for partition in partitions]
+        r = self._call(LIST_OFFSETS, 2, struct.pack(">ib", -1, 0) + _one_topic(topic, latest))
+        r.take("i")
+
+        def partition():
+            index, error, _time, offset = r.take("ihqq")
+            return index, error, offset
+
+        return r.values_by_partition(partition)
+
+    def fetch(self, topic, offsets):
+        """Fetches from {partition: offset}. Returns {partition: bytes of records}, likewise."""
+        wanted = [struct.pack(">iiqqi", partition, -1, offset, -1, 4096) for partition, offset in offsets.items()]
+        limits = struct.pack(">iiiibii", -1, 0, 1, 64 << 20, 0, 0, -1)
+        r = self._call(FETCH, 11, limits + _one_topic(topic, wanted) + _array([]) + _string(""))
+        r.take("ihi")
+
+        def partition():
+            index, error, *_offsets = r.take("ihqqq")
+            _aborted, _read_replica, size = r.array(lambda: r.take("qq")), r.take("i"), max(0, r.take("i"))
+            r.position += size
+            return index, error, size
+
+        return r.values_by_partition(partition)
+
+    def controller(self):
+        """The id of the node that leads the metadata quorum, or None."""
+        name = b"__cluster_metadata"
+        # A flexible version: lengths are one byte, plus one, and each structure ends with its tagged fields.
+        r = self._call(DESCRIBE_QUORUM, 0, bytes([0, 2, len(name) + 1]) + name + bytes([2, 0, 0, 0, 0, 0, 0, 0]))
+        _tags, error, topics = r.take("bhb")
+        if error or topics != 2:
+            return None
+        r.position += len(name) + 2
+        _index, error, leader = r.take("ihi")
+        return None if error else leader
+
+    def _call(self, api, version, body):
+        request = struct.pack(">hhi", api, version, 1) + _string("bench") + body
+        self.socket.sendall(struct.pack(">i", len(request)) + request)
+        size, _correlation_id = struct.unpack(">ii", self._read(8))
+        return _Reader(self._read(size - 4))
+
+    def _read(self, size):
+        data = self.input.read(size)
+        if len(data) < size:
+            raise ConnectionError("closed by the broker")
+        return data
+
+
+def batch_of(value):
+    """A record batch with one record."""
+    now_ms = int(time.time() * 1000)
+    record = b"\0" + _varint(0) + _varint(0) + _varint(-1) + _varint(len(value)) + value + _varint(0)
+    checked = struct.pack(">hiqqqhii", 0, 0, now_ms, now_ms, -1, -1, -1, 1) + _varint(len(record)) + record
+    return struct.pack(">qiibI", 0, len(checked) + 9, -1, 2, _crc32c(checked)) + checked
+
+
+class _Reader:
+    def __init__(self, data):
+        self.data, self.position = data, 0
+
+    def take(self, layout):
+        values = struct.unpack_from(">" + layout, self.data, self.position)
+        self.position += struct.calcsize(">" + layout)
+        return values[0] if len(values) == 1 else values
+
+    def string(self):
+        length = self.take("h")
+        return self.take(f"{length}s").decode() if length >= 0 else None
+
+    def array(self, item):
+        return [item() for _ in range(self.take("i"))]
+
+    def values_by_partition(self, partition):
+        """Reads an array of topics; partition() reads one partition and returns its index, error and value."""
+        topics = self.array(lambda: (self.string(), self.array(partition)))
+        return {index: value for _, partitions in topics for index, error, value in partitions if not error}
+
+
+def _string(text):
+    return struct.pack(">h", len(text.encode())) + text.encode()
+
+
+def _array(items):
+    return struct.pack(">i", len(items)) + b"".join(items)
+
+
+def _one_topic(name, partitions):
+    return _array([_string(name) + _array(partitions)])
+
+
+def _varint(value):
+    rest, encoded = (value << 1) ^ (value >> 63), bytearray()
+    while rest >= 128:
+        encoded.append(rest & 127 | 128)
+        rest >>= 7
+    return bytes(encoded) + bytes([rest])
+
+
+def _crc32c(data):
+    crc = 0xFFFFFFFF
+    for byte in data:
+        crc ^= byte
+        for _ in range(8):
+            crc = (crc >> 1) ^ (0x82F63B78 if crc & 1 else 0)
+    return crc ^ 0xFFFFFFFF

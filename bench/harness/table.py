@@ -1,0 +1,124 @@
+"""A table: the steps that measure its figures, and the rows that show them.
+
+A measurement is a function that takes a running Cluster and yields pairs of the name of a load and its figures. A row
+refers to a figure as "load.figure".
+"""
+import contextlib
+import json
+from dataclasses import dataclass
+from typing import Callable
+
+from . import load, system, tools
+from .cluster import Cluster
+
+LIMIT, UNSYNCED_LIMIT = "Limit", "Limit, no sync"
+LIMITS_MB = 1500
+
+# Figures that many rows show: their description, and their names.
+THROUGHPUT = "MB/s; CPU s per GB", "MB_per_s", "cpu_s_per_GB"
+ACK_LATENCY = "p50; p99 to the acknowledgement, ms", "ack_p50_ms", "ack_p99_ms"
+END_TO_END_LATENCY = "p50; p99 to the consumer, ms", "e2e_p50_ms", "e2e_p99_ms"
+
+
+class Row:
+    """Its cells show the named figures of each of the loads, which are separated by spaces."""
+
+    def __init__(self, label, loads, description, *figures):
+        self.label, self.description = label, description
+        self.keys = [f"{name}.{figure}" for name in loads.split() for figure in figures]
+
+    def cell(self, results, column):
+        values = [results.median(column, key) for key in self.keys]
+        return "; ".join(map(_number, values)) if any(value is not None for value in values) else ""
+
+
+class Step:
+    """Starts each target in turn, alone, and runs the measurements. `cluster_arguments` are those of Cluster."""
+
+    def __init__(self, targets, *measurements, warm=False, **cluster_arguments):
+        self.targets, self.measurements, self.warm = targets, measurements, warm
+        self.cluster_arguments = cluster_arguments
+
+    def run(self, options, repetition, results):
+        # The order alternates, so that a machine that becomes slower or faster favours no target.
+        for target in self.targets[::-1] if repetition % 2 else self.targets:
+            if options.only in (None, target.product):
+                with _failures_recorded(results, target.column):
+                    self._measure(options, target, results)
+
+    def _measure(self, options, target, results):
+        tools.log(f"  starting {target.column}")
+        with Cluster(options, target, **self.cluster_arguments) as cluster:
+            if self.warm:
+                load.warm_up(cluster)
+            for measurement in self.measurements:
+                with _failures_recorded(results, target.column, cluster):
+                    for name, figures in measurement(cluster):
+                        tools.log(f"    {name}")
+                        results.add(target.column, name, figures)
+
+
+@dataclass
+class Limits:
+    """A step that measures the machine. derive() takes the lines of programs/limits.c by their names, and yields a
+    column, the names of loads, and their figures."""
+    derive: Callable
+
+    def run(self, options, _repetition, results):
+        if options.only:
+            return
+        with _failures_recorded(results, LIMIT):
+            tools.log("  measuring the machine")
+            printed = tools.output(tools.SCRATCH / "limits", tools.SCRATCH, options.count(LIMITS_MB))
+            machine = {line["name"]: line for line in map(json.loads, printed.splitlines())}
+            for name, figures in machine.items():
+                results.add("machine", name, figures)
+            for column, loads, figures in self.derive(machine):
+                for name in loads.split():
+                    results.add(column, name, figures)
+
+
+@dataclass
+class Table:
+    title: str
+    columns: list[str]
+    steps: list[Step | Limits]
+    rows: list[Row]
+
+    def measure(self, options, repetition, results):
+        for step in self.steps:
+            step.run(options, repetition, results)
+
+    def markdown(self, results):
+        lines = [f"## {self.title}", "", _line("Load", "Figure", *self.columns)]
+        lines.append("|---" * (2 + len(self.columns)) + "|")
+        for row in self.rows:
+            lines.append(_line(row.label, row.description, *(row.cell(results, column) for column in self.columns)))
+        if (cores := results.max_other_cores()) > load.DISTURBED_CORES:
+            lines += ["", f"Other processes, or threads of the kernel, used up to {cores:.1f} cores during a load."]
+        for failure in results.failures:
+            lines += ["", f"Failed: {failure}"]
+        return "\n".join(lines) + "\n"
+
+
+@contextlib.contextmanager
+def _failures_recorded(results, column, cluster=None):
+    """A measurement that fails must not cost the figures of all the others."""
+    try:
+        yield
+    except Exception as error:
+        reason = str(error) if isinstance(error, system.Failed) else repr(error)
+        results.failures.append(f"{column}: {reason}" + (f" (its log: {cluster.last_error()})" if cluster else ""))
+        tools.log(f"    failed: {results.failures[-1]}")
+
+
+def _line(*cells):
+    return "|" + "|".join(f" {cell} " if cell else " " for cell in cells) + "|"
+
+
+def _number(value):
+    """Three significant digits; a dash for a figure that is missing beside others."""
+    if value is None:
+        return "–"
+    rounded = float(f"{value:.3g}")
+    return f"{rounded:,.0f}" if abs(rounded) >= 100 else f"{rounded:g}"
