@@ -43,6 +43,7 @@ def jdk_tool(name):
 def java(main, *arguments, jars=CLIENT_JARS, heap="512m"):
     """The command line of a Java client. `main` is the name of a class, or a source file."""
     return words(jdk_tool("java"), f"-Xms{heap}", f"-Xmx{heap}", "-XX:+UseG1GC", "-Dtinylog.level=error",
+                 "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
                  f"-Dlog4j2.configurationFile={PROGRAMS}/log4j2.properties", "-cp", f"{jars}/*", main, *arguments)
 
 
