@@ -8,8 +8,9 @@ import java.util.Optional;
 public final class DelegationTokenSettings {
 
     public static final ConfigKey<String> SECRET_KEY = ConfigKey.ofPassword("delegation.token.secret.key")
-            .doc("From this secret those of delegation tokens are derived, so it must be the same on all nodes. Without"
-                    + " it they are derived from the cluster's key. If it is empty, there are no delegation tokens.");
+            .doc("The secrets of delegation tokens are derived from this secret, so it must be the same on all"
+                    + " nodes. Without it they are derived from the cluster's key. If it is empty, there are no"
+                    + " delegation tokens.");
 
     public static final ConfigKey<String> FORMER_SECRET_KEY = ConfigKey.ofPassword("delegation.token.master.key")
             .doc("The name that `delegation.token.secret.key` has in older releases of Kafka.");

@@ -52,8 +52,8 @@ public final class GroupSettings {
 
     public static final ConfigKey<String> SHARE_OFFSET_RESET = ConfigKey.ofString("share.auto.offset.reset", "latest")
             .allow(GroupSettings::isOffsetReset, "latest, earliest or by_duration:PnDTnHnMn.nS")
-            .doc("Where a share group begins in a partition that it has not consumed before: with new records, with the"
-                    + " first one, or with those of this duration.");
+            .doc("Where a share group begins in a partition that it has not consumed before: with new records,"
+                    + " with the first record, or with the records of this duration.");
 
     public static final ConfigKey<String> SHARE_ISOLATION = ConfigKey.oneOf(
                     "share.isolation.level", "read_uncommitted", "read_committed", "read_uncommitted")
@@ -67,7 +67,7 @@ public final class GroupSettings {
 
     public static final ConfigKey<Integer> SHARE_LOCK_MS = ConfigKey.ofInt("share.record.lock.duration.ms", 30_000)
             .allow(v -> v >= 1_000, "1000 or more milliseconds")
-            .doc("For how long a member of a share group has a record. After that, another one can get it."
+            .doc("For how long a member of a share group has a record. After that, another member can get it."
                     + " The default is group.share.record.lock.duration.ms of the server.")
             .derived(SERVER_VALUE);
 
@@ -85,9 +85,8 @@ public final class GroupSettings {
                     + " Records of different keys are processed in parallel.");
 
     public static final ConfigKey<Boolean> SHARE_PRIORITY = ConfigKey.ofBoolean("share.priority", false)
-            .doc(
-                    "Whether a share group gets records with a higher number in the header priority first, among those that"
-                            + " share.partition.max.record.locks allows to deliver.");
+            .doc("Whether a share group gets records with a higher number in the header priority first, among"
+                    + " the records that share.partition.max.record.locks allows to deliver.");
 
     public static final ConfigKey<Duration> SHARE_BACKOFF = ConfigKey.ofMillis("share.retry.backoff.ms", Duration.ZERO)
             .allow(v -> v.toMillis() >= 0, "0 or more milliseconds")

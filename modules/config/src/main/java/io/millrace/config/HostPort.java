@@ -19,7 +19,8 @@ public record HostPort(String host, int port) {
 
     /// Parses `host:port`, `[ipv6]:port` or `:port`.
     ///
-    /// @throws IllegalArgumentException when the text is none of them; the message has no subject ("has no port")
+    /// @throws IllegalArgumentException when the text is none of them. The message, such as "has no port", is
+    ///     meant to follow the name of a setting or an option
     public static HostPort parse(String text) {
         var trimmed = text.trim();
         int colon = trimmed.lastIndexOf(':');

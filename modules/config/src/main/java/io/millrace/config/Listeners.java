@@ -91,7 +91,7 @@ public record Listeners(List<ListenerSpec> specs, List<Advertised> advertised) {
     /// The address for connections from other nodes: `cluster.listen`, or else the first listener's host with the
     /// next port (0 when the listener's port is 0).
     ///
-    /// @throws IllegalArgumentException when `cluster.listen` is not an address; the message has no subject
+    /// @throws IllegalArgumentException when `cluster.listen` is not an address; see [HostPort#parse]
     public HostPort clusterAddress(ConfigValues values) {
         var configured = values.get(ServerSettings.CLUSTER_LISTEN);
         if (!configured.isBlank()) return HostPort.parse(configured);
@@ -103,7 +103,7 @@ public record Listeners(List<ListenerSpec> specs, List<Advertised> advertised) {
     /// a wildcard address, the host is the advertised host of the first listener. An unknown host is empty, an
     /// unknown port is 0.
     ///
-    /// @throws IllegalArgumentException when `cluster.advertise` is not an address; the message has no subject
+    /// @throws IllegalArgumentException when `cluster.advertise` is not an address; see [HostPort#parse]
     public HostPort advertisedClusterAddress(ConfigValues values) {
         var configured = values.get(ServerSettings.CLUSTER_ADVERTISE);
         if (!configured.isBlank()) return HostPort.parse(configured);

@@ -27,7 +27,7 @@ public final class SaslSettings {
             .differsFromKafka("GSSAPI, the default there, needs Kerberos");
 
     public static final ConfigKey<Duration> MAX_SESSION = ConfigKey.ofMillis("connections.max.reauth.ms", Duration.ZERO)
-            .doc("After this time a client must log in again, which newer clients do by themselves; 0 for never."
+            .doc("After this time a client must log in again, which newer clients do automatically; 0 for never."
                     + " Tokens may expire sooner.");
 
     public static final ConfigKey<String> JWKS_URL = ConfigKey.ofString("sasl.oauthbearer.jwks.endpoint.url", "")

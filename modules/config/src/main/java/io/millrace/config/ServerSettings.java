@@ -24,12 +24,12 @@ public final class ServerSettings {
             .differsFromKafka("only -1 stands for 'not set'");
 
     public static final ConfigKey<String> BROKER_RACK = ConfigKey.ofString("broker.rack", "")
-            .doc("The rack or availability zone of this node, as reported to clients. If it is not set, the node keeps "
-                    + "the one it had before.");
+            .doc("The rack or availability zone of this node, as reported to clients. If it is not set, the"
+                    + " node keeps its previous rack.");
 
     public static final ConfigKey<List<String>> LOG_DIRS = ConfigKey.ofList("log.dirs", "")
-            .doc("The log directories, one for each disk. The first one is the data "
-                    + "directory: it also has the identity and the metadata of the node. If not set, log.dir is used.");
+            .doc("The log directories, one for each disk. The first is the data directory: it also has the"
+                    + " identity and the metadata of the node. If not set, log.dir is used.");
 
     public static final ConfigKey<List<String>> LOG_DIR = ConfigKey.ofList("log.dir", "data")
             .doc("The data directory. A relative path is relative to the directory the server is started in.")
@@ -116,22 +116,22 @@ public final class ServerSettings {
 
     public static final ConfigKey<Integer> MAX_CONNECTIONS = ConfigKey.ofInt("max.connections", 10_000)
             .allow(v -> v >= 1, "1 or more")
-            .doc("The maximum number of connections. Further ones replace those of clients that have not logged in, or "
-                    + "have sent no request; if there are none, they are closed.")
+            .doc("The maximum number of connections. Further connections replace connections of clients that"
+                    + " have not logged in, or have sent no request; if there are none, they are closed.")
             .derived("10000, or half of the system's limit of open files if that is less")
             .differsFromKafka("one faulty client must not exhaust the server");
 
     public static final ConfigKey<Integer> MAX_CONNECTIONS_PER_IP = ConfigKey.ofInt("max.connections.per.ip", 9_000)
             .allow(v -> v >= 1, "1 or more")
-            .doc("The maximum number of connections from one address; further ones are closed.")
+            .doc("The maximum number of connections from one address; further connections are closed.")
             .derived("nine tenths of the default of max.connections")
             .differsFromKafka("one faulty client must not lock out the others");
 
     public static final ConfigKey<Integer> MAX_CONNECTION_RATE = ConfigKey.ofInt(
                     "max.connection.creation.rate", Integer.MAX_VALUE)
             .allow(v -> v >= 0, "0 or more")
-            .doc("The maximum number of connections that clients can open in a second; further ones wait. 0 counts"
-                    + " as 1.");
+            .doc("The maximum number of connections that clients can open in a second; further connections"
+                    + " wait. 0 counts as 1.");
 
     public static final ConfigKey<Duration> CONNECTION_IDLE = ConfigKey.ofMillis(
                     "connections.max.idle.ms", Duration.ofMinutes(10))
@@ -161,27 +161,29 @@ public final class ServerSettings {
                     + " dynamically, and has no effect in the startup configuration.");
 
     public static final ConfigKey<List<String>> CORDONED_LOG_DIRS = ConfigKey.ofList("cordoned.log.dirs", "")
-            .doc("With the value *, a node gets no new replicas, and keeps those that it has. `millrace node"
+            .doc("With the value *, a node gets no new replicas, and keeps its current replicas. `millrace node"
                     + " cordon` sets it. Other values have no effect: nodes are cordoned as a whole. It can only"
                     + " be set dynamically, and has no effect in the startup configuration.");
 
     /// Not a Kafka setting.
     public static final ConfigKey<String> REPLICAS_MOVE_TO = ConfigKey.ofString("replicas.move.to", "")
             .allow(v -> v.matches("|any|any-or-none|[0-9]{1,9}"), "any, any-or-none, the id of a node, or nothing")
-            .doc("Where all replicas of a node move, so that it becomes empty: to the node with this id, or with"
-                    + " `any` to those that have the fewest. With `any-or-none`, a partition that all other nodes have"
-                    + " gets one copy less. The node gets no new ones. `millrace node remove`, `node replace`, `node"
-                    + " drain --replicas` and `node pre-stop` set it. It can only be set dynamically, for one node.");
+            .doc("Where all replicas of a node move, so that it becomes empty: to the node with this id, or"
+                    + " with `any` to the nodes that have the fewest. With `any-or-none`, a partition that all other"
+                    + " nodes have gets one replica less. The node gets no new replicas. `millrace node remove`,"
+                    + " `node replace`, `node drain --replicas` and `node pre-stop` set it. It can only be set"
+                    + " dynamically, for one node.");
 
     /// Not a Kafka setting.
     public static final ConfigKey<Boolean> BALANCE = ConfigKey.ofBoolean("cluster.balance", true)
-            .doc("Whether the cluster moves replicas by itself: to make missing copies, and to even out the nodes.");
+            .doc("Whether the cluster moves replicas automatically: to create missing replicas, and to even"
+                    + " out the nodes.");
 
     /// Not a Kafka setting.
     public static final ConfigKey<Duration> BALANCE_GRACE = ConfigKey.ofMillis(
                     "cluster.balance.grace.ms", Duration.ofMinutes(30))
             .allow(v -> !v.isNegative(), "0 or more milliseconds")
-            .doc("When a node has been down for this long, its copies are made on other nodes.");
+            .doc("When a node has been down for this long, its replicas are recreated on other nodes.");
 
     /// Not a Kafka setting.
     public static final ConfigKey<Integer> BALANCE_MOVES = ConfigKey.ofInt("cluster.balance.moves", 20)

@@ -43,7 +43,7 @@ public final class ShareGroupSettings {
 
     public static final ConfigKey<Integer> LOCK_MS = ConfigKey.ofInt("group.share.record.lock.duration.ms", 30_000)
             .allow(v -> 1_000 <= v && v <= 3_600_000, "between 1000 and 3600000 milliseconds")
-            .doc("For how long a member of a share group has a record. After that, another one can get it.");
+            .doc("For how long a member of a share group has a record. After that, another member can get it.");
 
     public static final ConfigKey<Integer> MAX_LOCKS = ConfigKey.ofInt("group.share.partition.max.record.locks", 4_000)
             .allow(v -> 100 <= v && v <= 10_000, "between 100 and 10000")

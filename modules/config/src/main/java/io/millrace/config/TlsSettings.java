@@ -49,9 +49,9 @@ public final class TlsSettings {
             .doc("Whether clients need a certificate. With `requested` they may have one, and it must be valid.");
 
     public static final ConfigKey<String> PRINCIPAL_RULES = ConfigKey.ofString("ssl.principal.mapping.rules", "DEFAULT")
-            .doc(
-                    "Who a client with a certificate is. A rule such as `RULE:^CN=(.*?),.*$/$1/L` makes the user out of its "
-                            + "distinguished name; the first one that matches applies. DEFAULT is the whole name.");
+            .doc("Who a client with a certificate is. A rule such as `RULE:^CN=(.*?),.*$/$1/L` makes the user"
+                    + " out of its distinguished name; the first rule that matches applies. DEFAULT is the whole"
+                    + " name.");
 
     public static final ConfigKey<List<String>> ENABLED_PROTOCOLS = ConfigKey.ofList(
                     "ssl.enabled.protocols", "TLSv1.2,TLSv1.3")
@@ -64,7 +64,7 @@ public final class TlsSettings {
             .doc("Whether a new certificate may have another distinguished name while the server runs.");
 
     public static final ConfigKey<Boolean> ALLOW_SAN_CHANGES = ConfigKey.ofBoolean("ssl.allow.san.changes", false)
-            .doc("Whether a new certificate may lack alternative names of the old one while the server runs.");
+            .doc("Whether a new certificate may lack alternative names of the old certificate while the server runs.");
 
     public static final List<ConfigKey<?>> ALL = List.of(
             KEYSTORE_TYPE,

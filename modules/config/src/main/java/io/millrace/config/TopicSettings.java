@@ -81,17 +81,17 @@ public final class TopicSettings {
     /// What the leader checks in the batches of producers. Not a Kafka setting.
     public static final ConfigKey<String> RECORD_VALIDATION = ConfigKey.oneOf(
                     "record.validation", "full", "full", "header")
-            .doc("What is checked before a producer's batch is stored: every record as in Kafka (full), or only the"
-                    + " header of the batch (header). 'header' saves CPU time if all producers are known to be right:"
-                    + " a wrong one can store records that consumers cannot read or find by time. Compacted topics"
-                    + " always check every record.");
+            .doc("What is checked before a producer's batch is stored: every record as in Kafka (full), or"
+                    + " only the header of the batch (header). 'header' saves CPU time if all producers are known to"
+                    + " be right: a faulty producer can store records that consumers cannot read or find by time."
+                    + " Compacted topics always check every record.");
 
-    /// How many copies each partition should have. Not a Kafka setting.
+    /// How many replicas each partition should have. Not a Kafka setting.
     public static final ConfigKey<Integer> REPLICATION_FACTOR = ConfigKey.ofInt("replication.factor", -1)
             .allow(v -> v == -1 || (v >= 1 && v <= Short.MAX_VALUE), "-1 (the default), or between 1 and 32767")
-            .doc("How many copies each partition should have. It is set for topics that are created with a"
-                    + " replication factor; a change adds or removes copies. -1 means default.replication.factor:"
-                    + " such topics get more copies when nodes join.");
+            .doc("How many replicas each partition should have. It is set for topics that are created with a"
+                    + " replication factor; a change adds or removes replicas. -1 means default.replication.factor:"
+                    + " such topics get more replicas when nodes join.");
 
     public static final ConfigKey<Long> RETENTION_BYTES = ConfigKey.ofLong("retention.bytes", -1)
             .allow(v -> v >= -1, "-1 (no limit), or 0 or more bytes")

@@ -12,14 +12,14 @@ import java.util.List;
 /// The training run for the JVM's ahead-of-time cache (JEP 514, 515): starts and stops a node twice while a client
 /// uses it, so that the JVM records which classes and methods a node needs.
 ///
-/// The first start has an empty data directory. The second one has the data of the first, as most real starts do.
+/// The first start has an empty data directory. The second start has the data of the first, as most real starts do.
 /// The client is a separate process: the JVM maps the whole cache at startup, and a node does not need the
 /// client's classes.
 final class AotTraining {
 
     private AotTraining() {}
 
-    /// Runs both starts, and deletes their data.
+    /// Starts and stops a node twice in a temporary data directory, then deletes the directory.
     static void run() throws StartupException, InterruptedException {
         try {
             var dataDir = Files.createTempDirectory("millrace-training");

@@ -19,8 +19,8 @@ import org.apache.kafka.common.protocol.Errors;
 /// names all positions, later ones only what changed.
 ///
 /// The positions are kept here as well, because the leader may have no free session; then each fetch names all of
-/// them. They are cleared whenever a fetch is [SessionLost]. A connection that was lost between two fetches breaks
-/// the next one too: durable offsets may have been lost with it, and must be reported again.
+/// them. They are cleared whenever a fetch is [SessionLost]. If the connection was lost between two fetches, the
+/// next fetch is [SessionLost] too: reports of durable offsets may have been lost, and must be sent again.
 public final class RemoteLeaderEndpoint implements LeaderEndpoint {
 
     private static final long RESPONSE_TIMEOUT_MS = 30_000;

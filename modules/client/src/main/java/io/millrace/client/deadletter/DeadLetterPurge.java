@@ -61,7 +61,7 @@ public final class DeadLetterPurge {
                         first.offset() < prefix.end() ? new Prefix(first.offset(), first.index(), true) : prefix);
     }
 
-    /// The offsets up to which partitions are deleted, exclusive. Those of which nothing is deleted are missing.
+    /// For each partition with records to delete, the offset up to which they are deleted, exclusive.
     public Map<Integer, Long> ends() {
         var ends = new TreeMap<Integer, Long>();
         prefixes.forEach((partition, prefix) -> {

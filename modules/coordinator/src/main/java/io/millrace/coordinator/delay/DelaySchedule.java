@@ -202,8 +202,8 @@ public final class DelaySchedule {
         });
     }
 
-    /// The topic does not know the previous batches of the producer any more: another one has to write the
-    /// records.
+    /// The topic does not know the previous batches of the producer any more, so the records have to be written
+    /// with a new producer id.
     ///
     /// @param endOffset the end of the log
     /// @return an entry to write to the log; null if the batch will be sent again as it is

@@ -173,10 +173,11 @@ final class DueBatches {
         return target;
     }
 
-    /// The partition does not know the previous batches of the producer: another one has to write the records.
+    /// The partition does not know the previous batches of the producer, so the records have to be written with a
+    /// new producer id.
     ///
     /// @param endOffset the end of the log
-    /// @return an entry to write to the log; null if the batch is only behind another one that has failed
+    /// @return an entry to write to the log; null if the batch is only behind an earlier batch that has failed
     @Nullable
     Delivered onUnknownProducer(Delivery delivery, long endOffset) {
         var batch = onOutcome(delivery);
