@@ -199,7 +199,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the disk of {{ $labels.dir }} on {{ $labels.instance }} is full"
-          action: "Delete topics or records, or enlarge the disk. Producers then continue by themselves."
+          action: "Delete topics or records, or enlarge the disk. Producers then continue automatically."
 
       - alert: MillraceHeapFull
         expr: |
