@@ -3,6 +3,7 @@ package io.millrace.http;
 import com.sun.net.httpserver.HttpExchange;
 import io.millrace.http.rest.BrowserRequests;
 import io.millrace.http.rest.RestApi;
+import io.millrace.http.rest.RouteTable;
 import io.millrace.http.schemas.SchemaApi;
 import io.millrace.http.server.HttpListener;
 import java.io.IOException;
@@ -116,7 +117,7 @@ public final class MonitoringServer implements AutoCloseable {
     /// Serves the REST API, too.
     public void serve(RestApi api) {
         listener.setMaxConnections(CONNECTIONS_FOR_PAGES + api.maxRequests());
-        listener.handle(RestApi.PATH, api);
+        listener.handle(RouteTable.PATH, api);
     }
 
     /// Serves the schema registry, too.
@@ -162,7 +163,7 @@ public final class MonitoringServer implements AutoCloseable {
                     "a browser must use the address of this node, as "
                             + BrowserRequests.exampleAddress(exchange.getRequestHeaders()));
         if (page == null && path != null) page = console.file(path);
-        if (page == null && path != null && path.startsWith(RestApi.PATH))
+        if (page == null && path != null && path.startsWith(RouteTable.PATH))
             return HttpResource.Response.of(503, "application/problem+json", STARTING);
         if (page == null && path != null && SchemaApi.hasPath(path))
             return HttpResource.Response.json(

@@ -116,7 +116,7 @@ record ClusterProblem(Kind kind, String detail, String next) {
         var late = new Selection();
         for (var topic : cluster.topics()) {
             for (var partition : topic.partitions()) {
-                if (partition.leaderId() < 0 || !TopicRoutes.isUnderReplicated(partition)) continue;
+                if (partition.leaderId() < 0 || !TopicMetadata.isUnderReplicated(partition)) continue;
                 var missing = new TreeSet<>(partition.replicaNodes());
                 missing.removeAll(partition.isrNodes());
                 late.add(topic, partition, missing);

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.jspecify.annotations.Nullable;
@@ -39,10 +38,12 @@ final class ClusterRoutes {
         node.isCordoned()
                 .ifPresentOrElse(isCordoned -> out.field("cordoned", isCordoned), () -> out.nullField("cordoned"));
         out.field("moves_to", emptyToNull(node.movesTo()))
-                .field("leaders", count(partitions, partition -> partition.leaderId() == id))
+                .field("leaders", TopicMetadata.count(partitions, partition -> partition.leaderId() == id))
                 .field(
                         "replicas",
-                        count(partitions, partition -> partition.replicaNodes().contains(id)))
+                        TopicMetadata.count(
+                                partitions,
+                                partition -> partition.replicaNodes().contains(id)))
                 .startArray("disks");
         for (var disk : node.disks()) write(disk, out);
         out.endArray().endObject();
@@ -83,8 +84,10 @@ final class ClusterRoutes {
                     .field("nodes", cluster.nodes().size())
                     .field("topics", cluster.topics().size())
                     .field("partitions", partitions.size())
-                    .field("offline_partitions", count(partitions, partition -> partition.leaderId() < 0))
-                    .field("under_replicated_partitions", count(partitions, TopicRoutes::isUnderReplicated))
+                    .field("offline_partitions", TopicMetadata.count(partitions, partition -> partition.leaderId() < 0))
+                    .field(
+                            "under_replicated_partitions",
+                            TopicMetadata.count(partitions, TopicMetadata::isUnderReplicated))
                     .startArray("problems");
             for (var problem : problems)
                 out.startObject()
@@ -94,9 +97,5 @@ final class ClusterRoutes {
                         .endObject();
             out.endArray().endObject();
         });
-    }
-
-    static long count(List<MetadataResponsePartition> partitions, Predicate<MetadataResponsePartition> condition) {
-        return partitions.stream().filter(condition).count();
     }
 }

@@ -69,7 +69,7 @@ final class CoordinatorRequests {
     /// @param codeOf the error in a response that concerns the whole request, or one of them
     <R extends ApiMessage> R send(
             KafkaSession kafka, ApiKeys api, int version, ApiMessage request, Class<R> type, Function<R, Errors> codeOf)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             int node = coordinator;
@@ -92,7 +92,7 @@ final class CoordinatorRequests {
         }
     }
 
-    private int findCoordinator(KafkaSession kafka, long deadlineNs) throws Problem, IOException, InterruptedException {
+    private int findCoordinator(KafkaSession kafka, long deadlineNs) throws IOException, InterruptedException {
         var request = new FindCoordinatorRequestData().setKeyType(keyType).setCoordinatorKeys(List.of(name));
         while (true) {
             var response = kafka.send(
@@ -106,7 +106,7 @@ final class CoordinatorRequests {
             var code = Errors.forCode(found.errorCode());
             if (code == Errors.NONE) return found.nodeId();
             if (!isTemporary(code) || System.nanoTime() - deadlineNs >= 0)
-                throw problem(code, Optional.ofNullable(found.errorMessage()));
+                throw refusal(code, Optional.ofNullable(found.errorMessage()));
             Thread.sleep(RETRY);
         }
     }
@@ -130,14 +130,14 @@ final class CoordinatorRequests {
     ///
     /// @param topics the partitions that are wanted; empty for all
     Map<String, Map<Integer, Committed>> committed(KafkaSession kafka, Map<String, Collection<Integer>> topics)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         return committed(kafka, topics, true);
     }
 
     /// @param isStable whether to wait until open transactions of the group have ended
     Map<String, Map<Integer, Committed>> committed(
             KafkaSession kafka, Map<String, Collection<Integer>> topics, boolean isStable)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         var wanted = new OffsetFetchRequestGroup().setGroupId(name);
         wanted.setTopics(
                 topics.isEmpty()
@@ -155,7 +155,7 @@ final class CoordinatorRequests {
                 OffsetFetchResponseData.class,
                 CoordinatorRequests::codeOf);
         var code = codeOf(response);
-        if (code != Errors.NONE) throw problem(code, Optional.empty());
+        if (code != Errors.NONE) throw refusal(code, Optional.empty());
         var committed = new TreeMap<String, Map<Integer, Committed>>();
         for (var topic : response.groups().getFirst().topics()) {
             for (var partition : topic.partitions()) {
@@ -186,7 +186,7 @@ final class CoordinatorRequests {
     /// @param epoch  of the member, or [#NO_MEMBER]
     Map<Integer, Errors> commit(
             KafkaSession kafka, String topic, Map<Integer, Committed> offsets, String member, int epoch)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         var requested = new OffsetCommitRequestTopic().setName(topic);
         offsets.forEach((partition, offset) -> requested
                 .partitions()
@@ -223,7 +223,7 @@ final class CoordinatorRequests {
     }
 
     /// What an error in a response for this group stands for.
-    Problem problem(Errors code, Optional<String> message) {
-        return Problem.of(code, message, (keyType == GROUP_KEY ? "group " : "transactional id ") + name);
+    ClientException refusal(Errors code, Optional<String> message) {
+        return ClientException.refused(code, message, (keyType == GROUP_KEY ? "group " : "transactional id ") + name);
     }
 }

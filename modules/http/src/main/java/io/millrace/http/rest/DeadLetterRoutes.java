@@ -64,7 +64,7 @@ final class DeadLetterRoutes {
                 request.query().get("reason"),
                 request.query().get("source"),
                 request.query().get("group"),
-                until.isEmpty() ? Long.MAX_VALUE : StartOffsets.time("until", until.get()));
+                until.isEmpty() ? Long.MAX_VALUE : RequestTime.parse("until", until.get()));
         long max = request.number("max", 100, 1, MAX_MESSAGES);
         var scan = new DeadLetterScan(request.kafka(), topic);
         boolean knowsStates = scan.tryReadProgress();
@@ -119,7 +119,7 @@ final class DeadLetterRoutes {
             for (var name = json.nextField(); name != null; name = json.nextField()) {
                 switch (name) {
                     case "redriven" -> isRedrivenOnly = json.flag();
-                    case "until" -> beforeMs = StartOffsets.time("until", json.scalar());
+                    case "until" -> beforeMs = RequestTime.parse("until", json.scalar());
                     case "dry_run" -> isPreview = json.flag();
                     default -> throw json.unknownField();
                 }

@@ -32,8 +32,8 @@ final class DeadLetterScan {
     private final List<Integer> partitions;
     private DeadLetterStates states = new DeadLetterStates(Map.of());
 
-    /// @throws Problem if there is no such topic
-    DeadLetterScan(KafkaSession kafka, String topic) throws Problem, IOException, InterruptedException {
+    /// @throws ClientException if there is no such topic
+    DeadLetterScan(KafkaSession kafka, String topic) throws IOException, InterruptedException {
         this.kafka = kafka;
         this.topic = topic;
         int count = PartitionLeaders.require(kafka, topic).partitions().size();
@@ -42,13 +42,13 @@ final class DeadLetterScan {
 
     /// Reads which dead letters were sent back, after every redrive that has begun has ended. Only for a redrive,
     /// which has ended the others.
-    void awaitProgress() throws Problem, IOException, InterruptedException {
+    void awaitProgress() throws IOException, InterruptedException {
         states = new DeadLetterStates(progress(kafka, topic, partitions, true));
     }
 
     /// Reads which dead letters were sent back until now. A redrive that has begun does not count, also if it was
     /// interrupted and its transaction is still open.
-    void readProgress() throws Problem, IOException, InterruptedException {
+    void readProgress() throws IOException, InterruptedException {
         states = new DeadLetterStates(progress(kafka, topic, partitions, false));
     }
 
@@ -57,7 +57,7 @@ final class DeadLetterScan {
     /// @param isStable whether to wait until every redrive that has begun has ended
     private static Map<Integer, RedriveProgress> progress(
             KafkaSession kafka, String topic, Collection<Integer> partitions, boolean isStable)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         var progress = new TreeMap<Integer, RedriveProgress>();
         new CoordinatorRequests(RedriveProgress.groupOf(topic))
                 .committed(kafka, Map.of(topic, partitions), isStable)
@@ -69,20 +69,19 @@ final class DeadLetterScan {
 
     /// Which dead letters were sent back until now, by partition. Null if the user may not know it.
     static @Nullable Map<Integer, RedriveProgress> permittedProgress(
-            KafkaSession kafka, String topic, Collection<Integer> partitions)
-            throws Problem, IOException, InterruptedException {
+            KafkaSession kafka, String topic, Collection<Integer> partitions) throws IOException, InterruptedException {
         try {
             return progress(kafka, topic, partitions, false);
-        } catch (Problem problem) {
-            if (problem.status() == 403) return null;
-            throw problem;
+        } catch (ClientException e) {
+            if (e.isMissingRight()) return null;
+            throw e;
         }
     }
 
     /// The same as [#readProgress], for requests that can do without it.
     ///
     /// @return whether the user may know it
-    boolean tryReadProgress() throws Problem, IOException, InterruptedException {
+    boolean tryReadProgress() throws IOException, InterruptedException {
         var progress = permittedProgress(kafka, topic, partitions);
         if (progress != null) states = new DeadLetterStates(progress);
         return progress != null;

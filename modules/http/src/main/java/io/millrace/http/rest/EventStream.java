@@ -28,8 +28,6 @@ final class EventStream implements StreamedBody {
     /// For how long nothing may be readable before the stream ends with an error.
     private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
 
-    private static final int UNAVAILABLE = 503;
-
     private static final byte[] COMMENT = ": waiting for messages\n\n".getBytes(UTF_8);
 
     private final String topic;
@@ -76,8 +74,8 @@ final class EventStream implements StreamedBody {
                     throw e;
                 }
             }
-        } catch (Problem problem) {
-            StreamedBody.send(out, error(problem));
+        } catch (ClientException e) {
+            StreamedBody.send(out, error(Problem.of(e.failure())));
         } catch (UnansweredException e) {
             StreamedBody.send(
                     out, error(Problem.of(504, "no answer", String.valueOf(e.getMessage()), "connect again")));
@@ -87,13 +85,13 @@ final class EventStream implements StreamedBody {
     }
 
     /// The next messages; none if they cannot be read for now.
-    private List<StoredMessage> poll() throws Problem, IOException, InterruptedException {
+    private List<StoredMessage> poll() throws IOException, InterruptedException {
         try {
             var messages = source.poll(MAX_MESSAGES, KEEP_ALIVE);
             readableNs = System.nanoTime();
             return messages;
-        } catch (Problem problem) {
-            if (problem.status() != UNAVAILABLE || isOutageTooLong()) throw problem;
+        } catch (ClientException e) {
+            if (!e.failure().isTemporary() || isOutageTooLong()) throw e;
         } catch (UnansweredException e) {
             if (isOutageTooLong()) throw e;
         }

@@ -75,7 +75,7 @@ final class GroupMember {
 
     /// The next messages of the member's partitions. Ends a poll that is still waiting, whose client has given up.
     List<StoredMessage> poll(KafkaSession session, Options newOptions, int max, Duration timeout, NewRecords newRecords)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         var wakeup = new Wakeup();
         begin(session, newOptions, wakeup);
@@ -89,7 +89,7 @@ final class GroupMember {
     }
 
     private synchronized void begin(KafkaSession session, Options newOptions, Wakeup wakeup)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         latestPoll.wake();
         latestPoll = wakeup;
         kafka = session;
@@ -110,8 +110,7 @@ final class GroupMember {
         return Map.copyOf(reader.endOffsets());
     }
 
-    private synchronized List<StoredMessage> read(int max, Wakeup wakeup)
-            throws Problem, IOException, InterruptedException {
+    private synchronized List<StoredMessage> read(int max, Wakeup wakeup) throws IOException, InterruptedException {
         if (latestPoll != wakeup) return List.of();
         var _ = reconcile();
         for (int i = 0; i < MAX_ATTEMPTS && (!membership.hasJoined() || membership.mustReport()); i++) {
@@ -127,7 +126,7 @@ final class GroupMember {
 
     /// Reads the partitions that the coordinator wants, from their committed offsets. Returns whether they are
     /// others than before. What the client has not confirmed yet, it keeps until its next poll.
-    private boolean reconcile() throws Problem, IOException, InterruptedException {
+    private boolean reconcile() throws IOException, InterruptedException {
         var revoked = membership.revoked();
         var added = membership.added();
         boolean mustWait = !Collections.disjoint(revoked, unconfirmed.keySet());
@@ -147,7 +146,7 @@ final class GroupMember {
     }
 
     /// Tells the coordinator that the member is there, and learns what it has to read. Joins again if necessary.
-    private void heartbeat() throws Problem, IOException, InterruptedException {
+    private void heartbeat() throws IOException, InterruptedException {
         var response = send(membership.heartbeat());
         var code = Errors.forCode(response.errorCode());
         switch (code) {
@@ -162,13 +161,9 @@ final class GroupMember {
                     resetMembership();
                     return;
                 }
-                throw Problem.of(
-                        409,
-                        "group of another kind",
-                        "group %s has members with which HTTP clients cannot share partitions".formatted(key.group()),
-                        "use another group_id");
+                throw new ClientException(new Failure.OtherKindOfGroup(key.group()));
             }
-            default -> throw coordinator.problem(code, Optional.ofNullable(response.errorMessage()));
+            default -> throw coordinator.refusal(code, Optional.ofNullable(response.errorMessage()));
         }
     }
 
@@ -185,13 +180,13 @@ final class GroupMember {
     }
 
     private ConsumerGroupHeartbeatResponseData send(ConsumerGroupHeartbeatRequestData request)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         return send(coordinator, kafka, request);
     }
 
     private static ConsumerGroupHeartbeatResponseData send(
             CoordinatorRequests coordinator, KafkaSession kafka, ConsumerGroupHeartbeatRequestData request)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         return coordinator.send(
                 kafka,
                 ApiKeys.CONSUMER_GROUP_HEARTBEAT,
@@ -201,19 +196,19 @@ final class GroupMember {
                 response -> Errors.forCode(response.errorCode()));
     }
 
-    private void commitUnconfirmed() throws Problem, IOException, InterruptedException {
+    private void commitUnconfirmed() throws IOException, InterruptedException {
         for (int i = 0; i < MAX_ATTEMPTS && !unconfirmed.isEmpty(); i++) {
             var code = commit();
             switch (code) {
                 case NONE -> unconfirmed.clear();
                 case STALE_MEMBER_EPOCH -> heartbeat();
                 case UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, GROUP_ID_NOT_FOUND -> resetMembership();
-                default -> throw coordinator.problem(code, Optional.empty());
+                default -> throw coordinator.refusal(code, Optional.empty());
             }
         }
     }
 
-    private Errors commit() throws Problem, IOException, InterruptedException {
+    private Errors commit() throws IOException, InterruptedException {
         var offsets = new TreeMap<Integer, Committed>();
         unconfirmed.forEach((partition, offset) -> offsets.put(partition, new Committed(offset, "")));
         return coordinator.commit(kafka, topic, offsets, key.memberId(), membership.epoch()).values().stream()
@@ -247,7 +242,7 @@ final class GroupMember {
             boolean hasChanged = reconcile();
             if (hasChanged) heartbeat();
             if (hasChanged || !membership.hasJoined()) latestPoll.wake();
-        } catch (Problem | IOException e) {
+        } catch (IOException e) {
             // the next poll tells the client, if it is still so
             LOG.debug("a heartbeat of member {} of group {} failed", key.memberId(), key.group(), e);
         }
@@ -259,19 +254,19 @@ final class GroupMember {
         latestPoll = new Wakeup();
         try {
             if (options.autoCommit()) commitUnconfirmed();
-        } catch (Problem | IOException e) {
+        } catch (IOException e) {
             LOG.debug("member {} of group {} reads messages again on another node", key.memberId(), key.group(), e);
         }
         resetMembership();
     }
 
     /// Removes a member that every node has released from its group.
-    static void leave(MemberKey key, KafkaSession kafka) throws Problem, IOException, InterruptedException {
+    static void leave(MemberKey key, KafkaSession kafka) throws IOException, InterruptedException {
         var coordinator = new CoordinatorRequests(key.group());
         var response = send(coordinator, kafka, Membership.leave(key.group(), key.memberId()));
         var code = Errors.forCode(response.errorCode());
         boolean hasLeft = code == Errors.NONE || code == Errors.UNKNOWN_MEMBER_ID || code == Errors.GROUP_ID_NOT_FOUND;
-        if (!hasLeft) throw coordinator.problem(code, Optional.ofNullable(response.errorMessage()));
+        if (!hasLeft) throw coordinator.refusal(code, Optional.ofNullable(response.errorMessage()));
     }
 
     /// Leaves the group, so that others get the partitions at once.
@@ -279,7 +274,7 @@ final class GroupMember {
         if (!membership.hasJoined()) return;
         try {
             var _ = send(membership.leave());
-        } catch (Problem | IOException e) {
+        } catch (IOException e) {
             // the coordinator removes the member after its session
             LOG.debug("member {} of group {} could not leave", key.memberId(), key.group(), e);
         }

@@ -195,7 +195,7 @@ final class GroupMembers {
         }
 
         @Override
-        public List<StoredMessage> poll(int max, Duration timeout) throws Problem, IOException, InterruptedException {
+        public List<StoredMessage> poll(int max, Duration timeout) throws IOException, InterruptedException {
             firstOffsets.clear();
             var messages = entry.member.poll(kafka, options, max, timeout, newRecords);
             for (var message : messages) firstOffsets.putIfAbsent(message.partition(), message.offset());

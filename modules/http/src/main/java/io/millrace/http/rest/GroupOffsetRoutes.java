@@ -90,7 +90,7 @@ final class GroupOffsetRoutes {
                 kafka, wanted.topic(), offsets(wanted.partitions()), "", CoordinatorRequests.NO_MEMBER);
         if (codes.containsValue(Errors.UNKNOWN_MEMBER_ID)) {
             codes.clear();
-            for (var member : GroupRoutes.consumerMembers(kafka, coordinator)) {
+            for (var member : GroupDescription.consumerMembers(kafka, coordinator)) {
                 var read = member.partitions().getOrDefault(wanted.topic(), Set.of());
                 var ofMember = new ArrayList<>(wanted.partitions());
                 ofMember.removeIf(partition -> !read.contains(partition.partition()));
@@ -151,7 +151,7 @@ final class GroupOffsetRoutes {
                     "commit there, or stop the members of the group first");
         return code == Errors.UNKNOWN_TOPIC_OR_PARTITION || code == Errors.TOPIC_AUTHORIZATION_FAILED
                 ? Problem.of(code, Optional.empty(), "partition %d of %s".formatted(partition.partition(), topic))
-                : coordinator.problem(code, Optional.empty());
+                : Problem.of(coordinator.refusal(code, Optional.empty()).failure());
     }
 
     private static Map<Integer, Committed> offsets(List<Partition> partitions) {
@@ -197,7 +197,7 @@ final class GroupOffsetRoutes {
                 OffsetDeleteResponseData.class,
                 each -> Errors.forCode(each.errorCode()));
         var code = Errors.forCode(response.errorCode());
-        if (code != Errors.NONE) throw coordinator.problem(code, Optional.empty());
+        if (code != Errors.NONE) throw coordinator.refusal(code, Optional.empty());
         for (var topic : response.topics())
             for (var partition : topic.partitions())
                 if (partition.errorCode() != Errors.NONE.code())

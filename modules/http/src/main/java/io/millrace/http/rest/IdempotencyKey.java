@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
-import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -21,22 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// @param producerId see [OneTimeProducers]
 record IdempotencyKey(long producerId) {
 
-    static final String HEADER = "Idempotency-Key";
-
-    private static final int MAX_LENGTH = 255;
-
     /// Small enough for the sequences of a batch to follow.
     private static final int MAX_FIRST_SEQUENCE = 1 << 30;
 
-    /// The key in the header of a request, if it has one. Each user has keys of its own, for each topic.
-    static Optional<IdempotencyKey> of(RestRequest request, String topic) throws Problem, InterruptedException {
-        var key = request.header(HEADER);
-        if (key.isEmpty()) return Optional.empty();
-        if (key.length() > MAX_LENGTH)
-            throw Problem.invalid(
-                    "the %s has more than %d characters".formatted(HEADER, MAX_LENGTH), "for example a random UUID");
-        var identity = String.join("\n", request.kafka().user(), topic, key);
-        return Optional.of(new IdempotencyKey(OneTimeProducers.id(hash(identity))));
+    /// The key that a client has named. Each user has keys of its own, for each topic.
+    static IdempotencyKey of(String user, String topic, String name) {
+        return new IdempotencyKey(OneTimeProducers.id(hash(String.join("\n", user, topic, name))));
     }
 
     private static long hash(String text) {

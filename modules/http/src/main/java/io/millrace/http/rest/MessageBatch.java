@@ -12,7 +12,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 
-/// The messages of an HTTP request for one partition. Belongs to the thread of the request.
+/// The messages of a request for one partition. Belongs to the thread of the request.
 final class MessageBatch {
 
     private final Partition partition;

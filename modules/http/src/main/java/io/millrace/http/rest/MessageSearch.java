@@ -104,7 +104,7 @@ final class MessageSearch {
     }
 
     /// @param max of messages
-    Result run(int max) throws Problem, IOException, InterruptedException {
+    Result run(int max) throws IOException, InterruptedException {
         SEARCHES.acquire();
         try {
             return search(max);
@@ -113,7 +113,7 @@ final class MessageSearch {
         }
     }
 
-    private Result search(int max) throws Problem, IOException, InterruptedException {
+    private Result search(int max) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + MAX_DURATION.toNanos();
         while (true) {
             var next = nextScan();
@@ -142,7 +142,7 @@ final class MessageSearch {
 
     /// Searches the next window of a partition. It ends early when what it has found takes too much memory. If the
     /// partition has no leader until the deadline, the window remains for the next search.
-    private void read(Scan scan, long deadlineNs) throws Problem, IOException, InterruptedException {
+    private void read(Scan scan, long deadlineNs) throws IOException, InterruptedException {
         boolean isBackward = order == Order.NEWEST;
         long first = isBackward ? Math.max(scan.first, scan.end - scan.window) : scan.first;
         long end = isBackward ? scan.end : Math.min(scan.end, scan.first + scan.window);

@@ -17,7 +17,7 @@ interface MessageSource extends AutoCloseable {
     /// The next messages. Waits for the first one, but not longer than `timeout`.
     ///
     /// @param max of messages, at least 1
-    List<StoredMessage> poll(int max, Duration timeout) throws Problem, IOException, InterruptedException;
+    List<StoredMessage> poll(int max, Duration timeout) throws IOException, InterruptedException;
 
     /// The offsets of the messages after these, by partition.
     Map<Integer, Long> nextOffsets();

@@ -65,8 +65,8 @@ final class NewRecords {
     ///
     /// @param endOffsets the high watermarks of the partitions, as the last fetch has reported them
     void await(KafkaSession kafka, String topic, Map<Integer, Long> endOffsets, Wakeup wakeup, Duration timeout)
-            throws Problem, InterruptedException {
-        if (!waitPermits.tryAcquire()) throw tooMany();
+            throws ClientException, InterruptedException {
+        if (!waitPermits.tryAcquire()) throw new ClientException(new Failure.TooManyWaiting());
         try {
             awaitRecords(kafka, topic, endOffsets, wakeup, timeout);
         } finally {
@@ -167,10 +167,5 @@ final class NewRecords {
             return isBehind;
         });
         if (ofPartition.isEmpty()) ofLeader.remove(id);
-    }
-
-    private static Problem tooMany() {
-        return Problem.of(
-                503, "busy", "too many requests wait for messages at this node", "retry later, or ask another node");
     }
 }

@@ -41,20 +41,20 @@ public final class OffsetLookup {
     /// @param timestamp in milliseconds, or [#EARLIEST] or [#LATEST]
     public static Map<Integer, Long> find(
             KafkaSession kafka, String topic, Collection<Integer> partitions, long timestamp)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         return find(kafka, topic, partitions, timestamp, false);
     }
 
     /// The same without the partitions that have no leader, or one that does not respond.
     static Map<Integer, Long> findReachable(
             KafkaSession kafka, String topic, Collection<Integer> partitions, long timestamp)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         return find(kafka, topic, partitions, timestamp, true);
     }
 
     private static Map<Integer, Long> find(
             KafkaSession kafka, String topic, Collection<Integer> partitions, long timestamp, boolean mayLeaveOut)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         var offsets = new TreeMap<Integer, Long>();
         var missing = new TreeSet<>(partitions);
         var timeout = mayLeaveOut ? NodeRequests.TIMEOUT : TIMEOUT;
@@ -92,7 +92,7 @@ public final class OffsetLookup {
             boolean isOver = System.nanoTime() - deadlineNs >= 0;
             if (isTemporary && isOver && mayLeaveOut) break;
             if (!isTemporary || isOver)
-                throw TopicMetadata.problem(kafka, code, topic, "topic " + topic, Operation.READ);
+                throw TopicMetadata.refusal(kafka, code, topic, "topic " + topic, Operation.READ);
             Thread.sleep(RETRY);
         }
         var without = new TreeSet<Integer>();

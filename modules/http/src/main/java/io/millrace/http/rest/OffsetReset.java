@@ -125,7 +125,7 @@ final class OffsetReset {
 
     /// The time to which the offsets go.
     static long time(String to) throws Problem {
-        return StartOffsets.time(to)
+        return RequestTime.parse(to)
                 .orElseThrow(() -> Problem.invalid(
                         "a reset cannot go to '%s'".formatted(to),
                         "to is earliest, latest, a time such as 2026-12-24T18:00:00Z, an offset such as offset:18,"
@@ -133,7 +133,8 @@ final class OffsetReset {
     }
 
     /// @param codes the results by partition
-    private static void requireMoved(CoordinatorRequests coordinator, Map<Integer, Errors> codes) throws Problem {
+    private static void requireMoved(CoordinatorRequests coordinator, Map<Integer, Errors> codes)
+            throws Problem, ClientException {
         for (var code : codes.values()) {
             if (code == Errors.UNKNOWN_MEMBER_ID || code == Errors.NON_EMPTY_GROUP)
                 throw Problem.of(
@@ -141,7 +142,7 @@ final class OffsetReset {
                         "group in use",
                         "group %s has members".formatted(coordinator.group()),
                         "stop them, then move the offsets" + Problem.MEMBERS_OVER_HTTP);
-            if (code != Errors.NONE) throw coordinator.problem(code, Optional.empty());
+            if (code != Errors.NONE) throw coordinator.refusal(code, Optional.empty());
         }
     }
 }

@@ -31,32 +31,27 @@ final class PartitionLeaders {
 
     /// The topic.
     ///
-    /// @throws Problem when there is none, or the client may not know of it
-    static Topic require(KafkaSession kafka, String topic) throws Problem, IOException, InterruptedException {
+    /// @throws ClientException when there is none, or the client may not know of it
+    static Topic require(KafkaSession kafka, String topic) throws IOException, InterruptedException {
         var found = kafka.image().readableTopic(topic);
         if (found.isPresent()) return found.get();
         throw missing(kafka, topic, "topic " + topic);
     }
 
-    /// @throws Problem when the topic has no such partition, or the client may not know of the topic
+    /// @throws ClientException when the topic has no such partition, or the client may not know of the topic
     static void requirePartition(KafkaSession kafka, Topic topic, int partition)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         if (topic.partition(partition).isPresent()) return;
         TopicMetadata.require(kafka, topic.name());
-        throw noPartition(topic.name(), topic.partitions().size());
-    }
-
-    /// @param partitions how many the topic has
-    static Problem noPartition(String topic, int partitions) {
-        var existing = partitions == 1 ? "only partition 0" : "the partitions 0 to " + (partitions - 1);
-        return Problem.of(
-                404, "no such partition", "topic %s has %s".formatted(topic, existing), "leave the partition out");
+        throw new ClientException(
+                new Failure.NoSuchPartition(topic.name(), topic.partitions().size()));
     }
 
     /// Why the client cannot use what the metadata does not have. A client without rights is not told that.
-    static Problem missing(KafkaSession kafka, String topic, String what) throws IOException, InterruptedException {
+    static ClientException missing(KafkaSession kafka, String topic, String what)
+            throws IOException, InterruptedException {
         var code = Errors.forCode(TopicMetadata.find(kafka, topic, false).errorCode());
-        return TopicMetadata.problem(
+        return TopicMetadata.refusal(
                 kafka, code == Errors.NONE ? Errors.UNKNOWN_TOPIC_OR_PARTITION : code, topic, what);
     }
 }

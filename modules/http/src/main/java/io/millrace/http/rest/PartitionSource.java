@@ -30,7 +30,7 @@ final class PartitionSource implements MessageSource {
     }
 
     @Override
-    public List<StoredMessage> poll(int max, Duration timeout) throws Problem, IOException, InterruptedException {
+    public List<StoredMessage> poll(int max, Duration timeout) throws IOException, InterruptedException {
         long startNs = System.nanoTime();
         long deadlineNs = startNs + timeout.toNanos();
         long electionEndNs = startNs + MAX_ELECTION.toNanos();
@@ -44,7 +44,7 @@ final class PartitionSource implements MessageSource {
             var left = Duration.ofNanos(isComplete ? leftNs : Math.max(leftNs, electionEndNs - nowNs));
             if (!left.isPositive()) {
                 if (isComplete) return messages;
-                throw Problem.of(reader.missing(), Optional.empty(), "topic " + topic);
+                throw ClientException.refused(reader.missing(), Optional.empty(), "topic " + topic);
             }
             var pause = isComplete ? MAX_WAIT : RETRY;
             newRecords.await(kafka, topic, reader.endOffsets(), wakeup, left.compareTo(pause) < 0 ? left : pause);

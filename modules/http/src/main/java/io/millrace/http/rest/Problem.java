@@ -9,6 +9,9 @@ public final class Problem extends Exception {
 
     private static final long serialVersionUID = 1;
 
+    /// The header with which a client can repeat a request that writes messages, without writing them twice.
+    static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+
     /// In the messages of [MissingRight].
     private static final String GRANTED_WITH = "; an administrator grants it with: ";
 
@@ -47,13 +50,13 @@ public final class Problem extends Exception {
 
     /// It is not known whether the request was carried out.
     ///
-    /// @param hasKey whether the request has an [IdempotencyKey]
+    /// @param hasKey whether the request has the header [#IDEMPOTENCY_KEY]
     static Problem unanswered(String detail, boolean hasKey) {
         return of(
                 504,
                 "no answer",
                 detail + "; the request may have been carried out",
-                hasKey ? "repeat it with the same " + IdempotencyKey.HEADER : "check before you repeat it");
+                hasKey ? "repeat it with the same " + IDEMPOTENCY_KEY : "check before you repeat it");
     }
 
     /// The same for a request that changes nothing.
@@ -61,13 +64,43 @@ public final class Problem extends Exception {
         return of(504, "no answer", detail, "repeat it");
     }
 
-    /// The problem that an error of the cluster stands for.
-    ///
-    /// @param message of the response; may be missing
-    static Problem of(Errors code, Optional<String> message, String what) {
-        var detail = what + ": "
-                + message.filter(text -> !text.isEmpty() && !text.equals(code.message()))
-                        .orElse(defaultDetail(code));
+    /// The problem that a failure of the Kafka client stands for.
+    public static Problem of(Failure failure) {
+        return switch (failure) {
+            case Failure.Refused(var code, var detail) -> ofError(code, detail);
+            case Failure.NoSuchPartition _ -> of(404, "no such partition", failure.detail(), "leave the partition out");
+            case Failure.OffsetAfterEnd read ->
+                invalid(failure.detail(), "begin with offset=%d to wait for new messages".formatted(read.end()));
+            case Failure.OtherKindOfGroup(var group) ->
+                of(
+                        409,
+                        "group of another kind",
+                        "group %s has members with which HTTP clients cannot share partitions".formatted(group),
+                        "use another group_id");
+            case Failure.Fenced _ -> of(409, "conflict", failure.detail(), "what this one had committed remains");
+            case Failure.TooManyWaiting _ -> of(503, "busy", failure.detail(), "retry later, or ask another node");
+            case Failure.TooManyKeys _ ->
+                of(
+                        503,
+                        "busy",
+                        "too many requests have an %s at the moment".formatted(IDEMPOTENCY_KEY),
+                        "write several messages with one request, or retry later");
+            case Failure.KeyReused _ ->
+                of(
+                        422,
+                        "other messages",
+                        "other messages were written with this " + IDEMPOTENCY_KEY,
+                        "use a new one for each request, and the same one only to repeat it");
+            case Failure.Unconfirmed(var detail, boolean hasKey) -> unanswered(detail, hasKey);
+        };
+    }
+
+    /// The problem that an error of the cluster stands for; see [Failure.Refused#of].
+    static Problem of(Errors code, Optional<String> message, String subject) {
+        return of(Failure.Refused.of(code, message, subject));
+    }
+
+    private static Problem ofError(Errors code, String detail) {
         return switch (code) {
             case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID ->
                 new Problem(
@@ -109,10 +142,6 @@ public final class Problem extends Exception {
             case THROTTLING_QUOTA_EXCEEDED -> new Problem(429, "quota exceeded", detail, "retry later", code.name());
             default -> ofOther(code, detail);
         };
-    }
-
-    private static String defaultDetail(Errors code) {
-        return code == Errors.UNKNOWN_TOPIC_OR_PARTITION ? "it does not exist" : code.message();
     }
 
     /// Most messages of the cluster end with the command that grants the right.

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -28,6 +29,9 @@ final class ProduceRoute implements Route {
     private static final Map<String, String> FIELDS =
             Map.of("key", "\"cat\"", "partition", "0", "timestamp", "\"2026-12-24T18:00:00Z\"");
 
+    /// Of the name of an idempotency key.
+    private static final int MAX_KEY_LENGTH = 255;
+
     private final IdempotentProducers producers = new IdempotentProducers();
     private final RecognizedBatches recognizedBatches =
             new RecognizedBatches(Runtime.getRuntime().maxMemory(), System.nanoTime());
@@ -44,9 +48,9 @@ final class ProduceRoute implements Route {
         if (messages.isEmpty())
             return RestResponse.json(201, out -> out.startArray().endArray());
         short acks = acks(request);
-        var idempotencyKey = IdempotencyKey.of(request, topic).orElse(null);
+        var idempotencyKey = idempotencyKey(request, topic).orElse(null);
         if (idempotencyKey != null && acks != TopicProducer.ACKS_ALL)
-            throw Problem.invalid("an %s needs acks=all".formatted(IdempotencyKey.HEADER), "leave acks out");
+            throw Problem.invalid("an %s needs acks=all".formatted(Problem.IDEMPOTENCY_KEY), "leave acks out");
         var outcomes = new TopicProducer(request.kafka(), topic, acks, idempotencyKey, producers)
                 .write(messages, recognizedBatches);
         if (!parsed.isBatch()) return single(topic, messages.getFirst(), outcomes.getFirst());
@@ -65,14 +69,14 @@ final class ProduceRoute implements Route {
 
     private static RestResponse single(String topic, NewMessage message, Outcome outcome) {
         return switch (outcome) {
-            case Outcome.Failed(var problem) -> RestResponse.problem(problem);
+            case Outcome.Failed(var failure) -> RestResponse.problem(Problem.of(failure));
             case Outcome.Written _ -> RestResponse.json(201, out -> write(topic, message, outcome, out));
         };
     }
 
     private static void write(String topic, NewMessage message, Outcome outcome, JsonOutput out) {
         switch (outcome) {
-            case Outcome.Failed(var problem) -> problem.writeTo(out);
+            case Outcome.Failed(var failure) -> Problem.of(failure).writeTo(out);
             case Outcome.Written(int partition, long offset, long timestamp) -> {
                 out.startObject().field("topic", topic).field("partition", partition);
                 if (offset < 0) out.nullField("offset");
@@ -116,6 +120,17 @@ final class ProduceRoute implements Route {
                 headers,
                 partition < 0 ? null : (int) partition,
                 timestamp < 0 ? null : timestamp);
+    }
+
+    private static Optional<IdempotencyKey> idempotencyKey(RestRequest request, String topic)
+            throws Problem, InterruptedException {
+        var name = request.header(Problem.IDEMPOTENCY_KEY);
+        if (name.isEmpty()) return Optional.empty();
+        if (name.length() > MAX_KEY_LENGTH)
+            throw Problem.invalid(
+                    "the %s has more than %d characters".formatted(Problem.IDEMPOTENCY_KEY, MAX_KEY_LENGTH),
+                    "for example a random UUID");
+        return Optional.of(IdempotencyKey.of(request.kafka().user(), topic, name));
     }
 
     private static short acks(RestRequest request) throws Problem {

@@ -1,27 +1,21 @@
 package io.millrace.http.rest;
 
-import io.millrace.metadata.image.TopicNameRules;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.message.DescribeQuorumRequestData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `GET /api/v1/quorum`: how far each node is in the metadata log, the controller first.
 final class QuorumRoute {
 
-    private static final int DESCRIBE_QUORUM = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private QuorumRoute() {}
 
     static RestResponse describe(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
-        var response = ask(kafka, TIMEOUT);
+        var response = ClusterState.describeQuorum(kafka, TIMEOUT);
         var code = Errors.forCode(response.errorCode());
         if (code != Errors.NONE) throw Problem.of(code, Optional.empty(), "the metadata quorum");
         var quorum = response.topics().getFirst().partitions().getFirst();
@@ -41,22 +35,6 @@ final class QuorumRoute {
             for (var observer : quorum.observers()) write(observer, "observer", end, out);
             out.endArray().endObject();
         });
-    }
-
-    /// What the controller says of the quorum.
-    static DescribeQuorumResponseData ask(KafkaSession kafka, Duration timeout)
-            throws IOException, InterruptedException {
-        var partition = new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0);
-        var metadata = new DescribeQuorumRequestData.TopicData()
-                .setTopicName(TopicNameRules.CLUSTER_METADATA)
-                .setPartitions(List.of(partition));
-        return kafka.send(
-                kafka.nodeId(),
-                ApiKeys.DESCRIBE_QUORUM,
-                DESCRIBE_QUORUM,
-                new DescribeQuorumRequestData().setTopics(List.of(metadata)),
-                DescribeQuorumResponseData.class,
-                timeout);
     }
 
     private static void write(ReplicaState replica, String role, long end, JsonOutput out) {

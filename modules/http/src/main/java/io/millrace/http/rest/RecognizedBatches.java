@@ -29,14 +29,9 @@ final class RecognizedBatches {
     /// Counts batches that are about to be written.
     ///
     /// @param nodes how many nodes write with the same limit: all of their batches can be on the same replicas
-    /// @throws Problem when there are too many at the moment
-    synchronized void add(int batches, int nodes, long nowNs) throws Problem {
-        if (RateLimit.excessNs(usedUntilNs, nowNs) > 0)
-            throw Problem.of(
-                    503,
-                    "busy",
-                    "too many requests have an %s at the moment".formatted(IdempotencyKey.HEADER),
-                    "write several messages with one request, or retry later");
+    /// @throws ClientException when there are too many at the moment
+    synchronized void add(int batches, int nodes, long nowNs) throws ClientException {
+        if (RateLimit.excessNs(usedUntilNs, nowNs) > 0) throw new ClientException(new Failure.TooManyKeys());
         usedUntilNs = limit.use(usedUntilNs, (double) batches * nodes, nowNs);
     }
 }

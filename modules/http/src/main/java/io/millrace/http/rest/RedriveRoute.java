@@ -40,7 +40,7 @@ final class RedriveRoute {
                     case "reason" -> reason = json.text();
                     case "source" -> source = json.text();
                     case "group" -> group = json.text();
-                    case "until" -> beforeMs = StartOffsets.time("until", json.scalar());
+                    case "until" -> beforeMs = RequestTime.parse("until", json.scalar());
                     case "max" -> max = json.number(Long.MAX_VALUE);
                     case "dry_run" -> isPreview = json.flag();
                     default -> throw json.unknownField();
@@ -107,7 +107,7 @@ final class RedriveRoute {
     private void abort(Exception cause) throws InterruptedException {
         try {
             if (producer != null) producer.end(false);
-        } catch (Problem | IOException e) {
+        } catch (IOException e) {
             cause.addSuppressed(e);
         }
     }
@@ -157,9 +157,9 @@ final class RedriveRoute {
         try {
             var found = reader.read(kafka, 1);
             return found.isEmpty() ? null : found.getFirst().toLogRecord();
-        } catch (Problem problem) {
-            if (problem.status() == 403) return null;
-            throw problem;
+        } catch (ClientException e) {
+            if (e.isMissingRight()) return null;
+            throw e;
         }
     }
 

@@ -18,8 +18,6 @@ public final class RestApi implements HttpHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestApi.class);
 
-    public static final String PATH = "/api/v1/";
-
     private static final int MAX_BODY_BYTES = 32 << 20;
 
     /// The bodies of all requests together, in KiB: an eighth of the heap.
@@ -144,7 +142,7 @@ public final class RestApi implements HttpHandler {
         try {
             BrowserRequests.check(exchange);
             var uri = exchange.getRequestURI();
-            var path = uri.getRawPath().substring(PATH.length());
+            var path = uri.getRawPath().substring(RouteTable.PATH.length());
             var match = routes.find(exchange.getRequestMethod(), path);
             var query = RestRequest.parseQuery(uri.getRawQuery() == null ? "" : uri.getRawQuery());
             var session = sessions.open(Credentials.of(exchange));
@@ -155,6 +153,8 @@ public final class RestApi implements HttpHandler {
             });
         } catch (Problem problem) {
             return RestResponse.problem(problem);
+        } catch (ClientException e) {
+            return RestResponse.problem(Problem.of(e.failure()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return RestResponse.problem(Problem.of(503, "stopping", "this node is stopping", "ask another node"));
@@ -164,7 +164,7 @@ public final class RestApi implements HttpHandler {
                     exchange.getRequestMethod().equals("GET")
                             ? Problem.unansweredRead(detail)
                             : Problem.unanswered(
-                                    detail, exchange.getRequestHeaders().containsKey(IdempotencyKey.HEADER)));
+                                    detail, exchange.getRequestHeaders().containsKey(Problem.IDEMPOTENCY_KEY)));
         } catch (RuntimeException e) {
             LOG.error("{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
             return RestResponse.problem(Problem.of(

@@ -12,10 +12,13 @@ import java.util.Map;
 import java.util.Set;
 
 /// The routes of the REST API by method and path. `openapi.json` describes each of them.
-final class RouteTable {
+public final class RouteTable {
+
+    /// The beginning of all paths.
+    public static final String PATH = "/api/v1/";
 
     /// @param method     such as `GET`
-    /// @param path       below [RestApi#PATH]; a part in braces is variable
+    /// @param path       below [#PATH]; a part in braces is variable
     /// @param parts      of the path, between the slashes
     /// @param parameters the names that may stand after the `?`
     record Entry(String method, String path, List<String> parts, Set<String> parameters, Route route) {
@@ -46,7 +49,7 @@ final class RouteTable {
         return List.copyOf(entries);
     }
 
-    /// @param path below [RestApi#PATH], with its escape sequences
+    /// @param path below [#PATH], with its escape sequences
     Match find(String method, String path) throws Problem {
         var parts = new ArrayList<String>();
         for (var part : path.split("/", -1)) parts.add(decode(part));
@@ -57,7 +60,7 @@ final class RouteTable {
             if (entry.method().equals(method)) return new Match(entry, parameters);
             otherMethods.add(entry.method());
         }
-        var name = RestApi.PATH + String.join("/", parts);
+        var name = PATH + String.join("/", parts);
         if (!otherMethods.isEmpty())
             throw Problem.of(
                     405,

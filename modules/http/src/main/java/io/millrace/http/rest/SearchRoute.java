@@ -87,7 +87,7 @@ final class SearchRoute implements Route {
 
     private static long time(RestRequest request, String name, long defaultMs) throws Problem {
         var text = request.option(name);
-        return text.isPresent() ? StartOffsets.time(name, text.get()) : defaultMs;
+        return text.isPresent() ? RequestTime.parse(name, text.get()) : defaultMs;
     }
 
     private static Result search(RestRequest request, Topic topic, MessageFilter filter, int max)

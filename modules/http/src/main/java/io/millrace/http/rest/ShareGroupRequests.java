@@ -1,8 +1,7 @@
 package io.millrace.http.rest;
 
 import io.millrace.http.rest.CoordinatorRequests.Committed;
-import io.millrace.http.rest.GroupRoutes.Description;
-import io.millrace.http.rest.GroupRoutes.Member;
+import io.millrace.http.rest.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,7 +46,7 @@ record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordinator) {
     record Progress(Committed offset, Optional<Long> lag) {}
 
     /// The group with its members; empty if there is no such share group.
-    Optional<Description> describe() throws Problem, IOException, InterruptedException {
+    Optional<GroupDescription> describe() throws IOException, InterruptedException {
         if (!kafka.image().level().includes(ClusterLevel.SHARE_GROUPS)) return Optional.empty();
         var response = coordinator.send(
                 kafka,
@@ -59,7 +58,7 @@ record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordinator) {
         var described = response.groups().getFirst();
         var code = Errors.forCode(described.errorCode());
         if (code == Errors.GROUP_ID_NOT_FOUND) return Optional.empty();
-        if (code != Errors.NONE) throw coordinator.problem(code, Optional.ofNullable(described.errorMessage()));
+        if (code != Errors.NONE) throw coordinator.refusal(code, Optional.ofNullable(described.errorMessage()));
         var members = new ArrayList<Member>();
         for (var member : described.members()) {
             var partitions = new TreeMap<String, Set<Integer>>();
@@ -68,11 +67,11 @@ record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordinator) {
             members.add(new Member(
                     member.memberId(), member.clientId(), member.clientHost(), member.memberEpoch(), partitions));
         }
-        return Optional.of(new Description(described.groupState(), "share", members));
+        return Optional.of(new GroupDescription(described.groupState(), "share", members));
     }
 
     /// How far the group is, by topic and partition, where it has begun. Empty if there is no such share group.
-    Map<String, Map<Integer, Progress>> progress() throws Problem, IOException, InterruptedException {
+    Map<String, Map<Integer, Progress>> progress() throws IOException, InterruptedException {
         var progress = new TreeMap<String, Map<Integer, Progress>>();
         if (!kafka.image().level().includes(ClusterLevel.SHARE_GROUPS)) return progress;
         var wanted = new DescribeShareGroupOffsetsRequestGroup()
@@ -87,7 +86,7 @@ record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordinator) {
                 each -> Errors.forCode(each.groups().getFirst().errorCode()));
         var group = response.groups().getFirst();
         if (group.errorCode() != Errors.NONE.code())
-            throw coordinator.problem(Errors.forCode(group.errorCode()), Optional.ofNullable(group.errorMessage()));
+            throw coordinator.refusal(Errors.forCode(group.errorCode()), Optional.ofNullable(group.errorMessage()));
         for (var topic : group.topics()) {
             var partitions = new TreeMap<Integer, Progress>();
             for (var partition : topic.partitions()) {
@@ -114,7 +113,7 @@ record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordinator) {
 
     /// Sets the offsets in a topic. Returns the results by partition.
     Map<Integer, Errors> setOffsets(String topic, Map<Integer, Committed> offsets)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         var requested = new AlterShareGroupOffsetsRequestTopic().setTopicName(topic);
         offsets.forEach((partition, offset) -> requested
                 .partitions()
@@ -141,7 +140,7 @@ record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordinator) {
     }
 
     /// Deletes the offsets in all partitions of these topics.
-    void deleteOffsets(Collection<String> topics) throws Problem, IOException, InterruptedException {
+    void deleteOffsets(Collection<String> topics) throws IOException, InterruptedException {
         var response = coordinator.send(
                 kafka,
                 ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
@@ -154,11 +153,11 @@ record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordinator) {
                 DeleteShareGroupOffsetsResponseData.class,
                 each -> Errors.forCode(each.errorCode()));
         if (response.errorCode() != Errors.NONE.code())
-            throw coordinator.problem(
+            throw coordinator.refusal(
                     Errors.forCode(response.errorCode()), Optional.ofNullable(response.errorMessage()));
         for (var topic : response.responses())
             if (topic.errorCode() != Errors.NONE.code())
-                throw Problem.of(
+                throw ClientException.refused(
                         Errors.forCode(topic.errorCode()),
                         Optional.ofNullable(topic.errorMessage()),
                         "topic " + topic.topicName());

@@ -2,10 +2,7 @@ package io.millrace.http.rest;
 
 import io.millrace.metadata.image.Topic;
 import java.io.IOException;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -38,7 +35,8 @@ final class StartOffsets {
         var offset = request.option("offset");
         if (since.isPresent() && offset.isPresent())
             throw Problem.invalid("both offset and since say where to begin", "leave one out");
-        if (since.isPresent()) return OffsetLookup.find(kafka, topic.name(), partitions, time("since", since.get()));
+        if (since.isPresent())
+            return OffsetLookup.find(kafka, topic.name(), partitions, RequestTime.parse("since", since.get()));
         var text = offset.orElse("earliest");
         if (text.contains(":")) return list(request, topic, text, 0);
         return switch (text) {
@@ -71,25 +69,5 @@ final class StartOffsets {
             offsets.put(partition, Math.max(0, Long.parseLong(pair[1]) + added));
         }
         return offsets;
-    }
-
-    /// A time in milliseconds.
-    ///
-    /// @param name of the parameter, for the client
-    static long time(String name, String text) throws Problem {
-        return time(text)
-                .orElseThrow(() -> Problem.invalid(
-                        "%s=%s is neither milliseconds since 1970 nor a time".formatted(name, text),
-                        "for example %s=2026-12-24T18:00:00Z".formatted(name)));
-    }
-
-    /// A time in milliseconds; empty if the text is none.
-    static Optional<Long> time(String text) {
-        if (OFFSET.matcher(text).matches()) return Optional.of(Long.parseLong(text));
-        try {
-            return Optional.of(Math.max(0, Instant.parse(text).toEpochMilli()));
-        } catch (DateTimeParseException | ArithmeticException _) {
-            return Optional.empty();
-        }
     }
 }

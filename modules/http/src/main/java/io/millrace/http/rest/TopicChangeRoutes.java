@@ -58,7 +58,7 @@ final class TopicChangeRoutes {
                 TIMEOUT);
         var result = response.topics().iterator().next();
         check(result.errorCode(), result.errorMessage(), spec.name());
-        return changed(kafka, spec.name(), 201).with("Location", RestApi.PATH + "topics/" + spec.name());
+        return changed(kafka, spec.name(), 201).with("Location", RouteTable.PATH + "topics/" + spec.name());
     }
 
     /// The response after a change. The client may have less rights to see the topic than to change it.

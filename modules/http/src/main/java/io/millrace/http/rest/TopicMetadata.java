@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -43,27 +45,27 @@ final class TopicMetadata {
 
     /// The topic.
     ///
-    /// @throws Problem when there is none, or the client may not know of it
-    static MetadataResponseTopic require(KafkaSession kafka, String topic)
-            throws Problem, IOException, InterruptedException {
+    /// @throws ClientException when there is none, or the client may not know of it
+    static MetadataResponseTopic require(KafkaSession kafka, String topic) throws IOException, InterruptedException {
         var found = find(kafka, topic, false);
         var code = Errors.forCode(found.errorCode());
         if (code == Errors.NONE) return found;
-        throw problem(kafka, code, topic, "topic " + topic);
+        throw refusal(kafka, code, topic, "topic " + topic);
     }
 
     /// @param what the client has asked for
-    static Problem problem(KafkaSession kafka, Errors code, String topic, String what) throws InterruptedException {
-        return problem(kafka, code, topic, what, Operation.DESCRIBE);
+    static ClientException refusal(KafkaSession kafka, Errors code, String topic, String what)
+            throws InterruptedException {
+        return refusal(kafka, code, topic, what, Operation.DESCRIBE);
     }
 
     /// @param needed the right that the client lacks if that is the problem: most responses do not say it
-    static Problem problem(KafkaSession kafka, Errors code, String topic, String what, Operation needed)
+    static ClientException refusal(KafkaSession kafka, Errors code, String topic, String what, Operation needed)
             throws InterruptedException {
         var missingRight = code == Errors.TOPIC_AUTHORIZATION_FAILED
                 ? Optional.of(new MissingRight(kafka.user(), needed, ResourceType.TOPIC, topic).message())
                 : Optional.<String>empty();
-        return Problem.of(code, missingRight, what);
+        return ClientException.refused(code, missingRight, what);
     }
 
     private static List<MetadataResponseTopic> ask(KafkaSession kafka, MetadataRequestData request)
@@ -71,5 +73,13 @@ final class TopicMetadata {
         var response =
                 kafka.send(kafka.nodeId(), ApiKeys.METADATA, METADATA, request, MetadataResponseData.class, TIMEOUT);
         return List.copyOf(response.topics());
+    }
+
+    static boolean isUnderReplicated(MetadataResponsePartition partition) {
+        return partition.isrNodes().size() < partition.replicaNodes().size();
+    }
+
+    static long count(List<MetadataResponsePartition> partitions, Predicate<MetadataResponsePartition> condition) {
+        return partitions.stream().filter(condition).count();
     }
 }

@@ -26,7 +26,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// Writes messages to one topic, for one HTTP request. A key has the same partition as with Kafka's clients.
+/// Writes messages to one topic, for one request of a user. A key has the same partition as with Kafka's clients.
 ///
 /// With acks=all, the batches are those of idempotent producers. If the leader of a partition changes, they are sent to
 /// the next one, which recognizes what it has.
@@ -47,7 +47,7 @@ final class TopicProducer {
         /// @param timestamp as the topic has it
         record Written(int partition, long offset, long timestamp) implements Outcome {}
 
-        record Failed(Problem problem) implements Outcome {}
+        record Failed(Failure failure) implements Outcome {}
     }
 
     private final KafkaSession kafka;
@@ -83,8 +83,7 @@ final class TopicProducer {
     /// once.
     ///
     /// @param limit counts the batches with an idempotency key
-    List<Outcome> write(List<NewMessage> messages, RecognizedBatches limit)
-            throws Problem, IOException, InterruptedException {
+    List<Outcome> write(List<NewMessage> messages, RecognizedBatches limit) throws IOException, InterruptedException {
         addBatches(messages, requireTopic());
         if (idempotencyKey != null)
             limit.add(batches.size(), kafka.image().nodes().size(), System.nanoTime());
@@ -110,7 +109,7 @@ final class TopicProducer {
             if (exists)
                 batches.computeIfAbsent(partition, _ -> new MessageBatch(new Partition(target.id(), partition)))
                         .add(i, messages.get(i));
-            outcomes.add(exists ? null : new Outcome.Failed(PartitionLeaders.noPartition(topic, partitions)));
+            outcomes.add(exists ? null : new Outcome.Failed(new Failure.NoSuchPartition(topic, partitions)));
         }
     }
 
@@ -222,7 +221,7 @@ final class TopicProducer {
     }
 
     private Outcome.Failed unanswered(String detail) {
-        return new Outcome.Failed(Problem.unanswered(detail, idempotencyKey != null));
+        return new Outcome.Failed(new Failure.Unconfirmed(detail, idempotencyKey != null));
     }
 
     /// @param result null with acks=0
@@ -233,26 +232,23 @@ final class TopicProducer {
         var code = Errors.forCode(result.errorCode());
         if (code == Errors.NONE) return new Outcome.Written(partition, result.baseOffset() + message, timestamp);
         if (code == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && idempotencyKey != null)
-            return new Outcome.Failed(Problem.of(
-                    422,
-                    "other messages",
-                    "other messages were written with this %s".formatted(IdempotencyKey.HEADER),
-                    "use a new one for each request, and the same one only to repeat it"));
+            return new Outcome.Failed(new Failure.KeyReused());
         var reason = Optional.ofNullable(result.errorMessage());
         return batch.mayBeWritten()
                 ? unanswered("partition %d of %s did not confirm the message: %s"
                         .formatted(partition, topic, reason.orElse(code.message())))
-                : new Outcome.Failed(Problem.of(code, reason, "partition %d of %s".formatted(partition, topic)));
+                : new Outcome.Failed(
+                        Failure.Refused.of(code, reason, "partition %d of %s".formatted(partition, topic)));
     }
 
     /// The topic; it is created if the cluster does that at the first use.
-    private Topic requireTopic() throws Problem, IOException, InterruptedException {
+    private Topic requireTopic() throws IOException, InterruptedException {
         var known = kafka.image().readableTopic(topic);
         while (known.isEmpty()) {
             var code = Errors.forCode(TopicMetadata.find(kafka, topic, true).errorCode());
             boolean isCreating = code == Errors.NONE || code == Errors.LEADER_NOT_AVAILABLE;
             if (!isCreating || !hasTime())
-                throw TopicMetadata.problem(
+                throw TopicMetadata.refusal(
                         kafka, isCreating ? Errors.LEADER_NOT_AVAILABLE : code, topic, "topic " + topic);
             known = kafka.image().readableTopic(topic);
             if (known.isEmpty()) Thread.sleep(RETRY);

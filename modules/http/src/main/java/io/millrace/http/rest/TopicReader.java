@@ -65,12 +65,12 @@ public final class TopicReader {
     /// Reads what there is now.
     ///
     /// @param max of messages; less are returned if they are large
-    public List<StoredMessage> read(KafkaSession kafka, int max) throws Problem, IOException, InterruptedException {
+    public List<StoredMessage> read(KafkaSession kafka, int max) throws IOException, InterruptedException {
         FETCHES.acquire();
         var before = positions();
         try {
             return fetchAll(kafka, max);
-        } catch (Problem | IOException e) {
+        } catch (IOException e) {
             positions.putAll(before); // the caller does not get what was read before the failure
             throw e;
         } finally {
@@ -78,8 +78,7 @@ public final class TopicReader {
         }
     }
 
-    private List<StoredMessage> fetchAll(KafkaSession kafka, int max)
-            throws Problem, IOException, InterruptedException {
+    private List<StoredMessage> fetchAll(KafkaSession kafka, int max) throws IOException, InterruptedException {
         var messages = new ArrayList<StoredMessage>();
         boolean hasAdvanced = true;
         while (messages.isEmpty() && hasAdvanced) {
@@ -136,7 +135,7 @@ public final class TopicReader {
 
     /// Takes over what a leader has sent. Returns whether the position has changed.
     private boolean take(KafkaSession kafka, PartitionData data, int max, List<StoredMessage> messages)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         int partition = data.partitionIndex();
         long position = positions.getOrDefault(partition, 0L);
         var code = Errors.forCode(data.errorCode());
@@ -145,7 +144,7 @@ public final class TopicReader {
             return true;
         }
         if (code != Errors.NONE) {
-            if (!OffsetLookup.isTemporary(code)) throw problem(kafka, code, partition);
+            if (!OffsetLookup.isTemporary(code)) throw refusal(kafka, code, partition);
             missing = code;
             return false;
         }
@@ -159,7 +158,7 @@ public final class TopicReader {
     }
 
     private CommittedRecords committedRecords(KafkaSession kafka, PartitionData data, long position, int max)
-            throws Problem, InterruptedException {
+            throws ClientException, InterruptedException {
         try {
             return CommittedRecords.of(data, position, max);
         } catch (CorruptRecordException e) {
@@ -170,28 +169,26 @@ public final class TopicReader {
                     topic,
                     position,
                     e);
-            throw problem(kafka, Errors.CORRUPT_MESSAGE, data.partitionIndex());
+            throw refusal(kafka, Errors.CORRUPT_MESSAGE, data.partitionIndex());
         }
     }
 
-    private Problem problem(KafkaSession kafka, Errors code, int partition) throws InterruptedException {
-        return TopicMetadata.problem(
+    private ClientException refusal(KafkaSession kafka, Errors code, int partition) throws InterruptedException {
+        return TopicMetadata.refusal(
                 kafka, code, topic, "partition %d of %s".formatted(partition, topic), Operation.READ);
     }
 
     /// Where to continue when the partition does not have the wanted offset. Messages that were deleted are
     /// skipped.
     private long validPosition(KafkaSession kafka, int partition, long position)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         var partitions = Set.of(partition);
         long first = OffsetLookup.find(kafka, topic, partitions, OffsetLookup.EARLIEST)
                 .getOrDefault(partition, 0L);
         if (position < first || mayRestart) return first;
         long end =
                 OffsetLookup.find(kafka, topic, partitions, OffsetLookup.LATEST).getOrDefault(partition, 0L);
-        throw Problem.invalid(
-                "partition %d of %s has no offset %d yet: it ends at %d".formatted(partition, topic, position, end),
-                "begin with offset=%d to wait for new messages".formatted(end));
+        throw new ClientException(new Failure.OffsetAfterEnd(topic, partition, position, end));
     }
 
     /// The offsets of the next messages.

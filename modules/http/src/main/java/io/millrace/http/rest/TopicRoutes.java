@@ -20,19 +20,15 @@ final class TopicRoutes {
                 writeSummary(topic, out.startObject());
                 out.field(
                                 "offline_partitions",
-                                ClusterRoutes.count(topic.partitions(), partition -> partition.leaderId() < 0))
+                                TopicMetadata.count(topic.partitions(), partition -> partition.leaderId() < 0))
                         .field(
                                 "under_replicated_partitions",
-                                ClusterRoutes.count(topic.partitions(), TopicRoutes::isUnderReplicated))
+                                TopicMetadata.count(topic.partitions(), TopicMetadata::isUnderReplicated))
                         .optionalField("size_bytes", sizes.ofTopic(topic.name()))
                         .endObject();
             }
             out.endArray().endObject();
         });
-    }
-
-    static boolean isUnderReplicated(MetadataResponsePartition partition) {
-        return partition.isrNodes().size() < partition.replicaNodes().size();
     }
 
     static RestResponse describe(RestRequest request) throws Problem, IOException, InterruptedException {

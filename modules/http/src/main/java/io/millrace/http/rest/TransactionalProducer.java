@@ -69,8 +69,7 @@ final class TransactionalProducer {
     }
 
     /// Ends the transactions of earlier producers with this transactional id. They cannot write any more.
-    static TransactionalProducer start(KafkaSession kafka, String id)
-            throws Problem, IOException, InterruptedException {
+    static TransactionalProducer start(KafkaSession kafka, String id) throws IOException, InterruptedException {
         var producer = new TransactionalProducer(kafka, id);
         var response = producer.coordinator.send(
                 kafka,
@@ -90,7 +89,7 @@ final class TransactionalProducer {
     }
 
     /// Writes messages to one partition, in the current transaction.
-    void write(Target target, List<LogRecord> messages) throws Problem, IOException, InterruptedException {
+    void write(Target target, List<LogRecord> messages) throws IOException, InterruptedException {
         int first = 0;
         long sizeBytes = 0;
         for (int i = 0; i < messages.size(); i++) {
@@ -103,7 +102,7 @@ final class TransactionalProducer {
         }
     }
 
-    private void writeBatch(Target target, List<LogRecord> messages) throws Problem, IOException, InterruptedException {
+    private void writeBatch(Target target, List<LogRecord> messages) throws IOException, InterruptedException {
         isOpen = true;
         int sequence = sequences.merge(target, messages.size(), Integer::sum) - messages.size();
         var batch = new BatchBuilder().producer(producerId, epoch, sequence).transactional();
@@ -123,7 +122,7 @@ final class TransactionalProducer {
             var code = Errors.forCode(result.errorCode());
             if (code == Errors.NONE) return;
             if (!isTemporary(code) || System.nanoTime() - deadlineNs >= 0)
-                throw Problem.of(
+                throw ClientException.refused(
                         code,
                         Optional.ofNullable(result.errorMessage()),
                         "partition %d of %s".formatted(target.partition(), target.topic()));
@@ -163,7 +162,7 @@ final class TransactionalProducer {
 
     /// Commits offsets of a group in the current transaction.
     void commitOffsets(String group, String topic, Map<Integer, Committed> offsets)
-            throws Problem, IOException, InterruptedException {
+            throws IOException, InterruptedException {
         isOpen = true;
         var committed = new TxnOffsetCommitRequestTopic().setName(topic);
         offsets.forEach((partition, offset) -> committed
@@ -186,7 +185,7 @@ final class TransactionalProducer {
                 TxnOffsetCommitResponseData.class,
                 TransactionalProducer::codeOf);
         var code = codeOf(response);
-        if (code != Errors.NONE) throw groupCoordinator.problem(code, Optional.empty());
+        if (code != Errors.NONE) throw groupCoordinator.refusal(code, Optional.empty());
     }
 
     private static Errors codeOf(TxnOffsetCommitResponseData response) {
@@ -197,7 +196,7 @@ final class TransactionalProducer {
     }
 
     /// Ends the current transaction, if there is one.
-    void end(boolean isCommitted) throws Problem, IOException, InterruptedException {
+    void end(boolean isCommitted) throws IOException, InterruptedException {
         if (!isOpen) return;
         var response = coordinator.send(
                 kafka,
@@ -217,11 +216,10 @@ final class TransactionalProducer {
         epoch = response.producerEpoch();
     }
 
-    private void check(Errors code) throws Problem {
+    private void check(Errors code) throws ClientException {
         if (code == Errors.NONE) return;
         if (code == Errors.PRODUCER_FENCED || code == Errors.INVALID_PRODUCER_EPOCH)
-            throw Problem.of(
-                    409, "conflict", "another request has begun to do the same", "what this one had committed remains");
-        throw coordinator.problem(code, Optional.empty());
+            throw new ClientException(new Failure.Fenced());
+        throw coordinator.refusal(code, Optional.empty());
     }
 }

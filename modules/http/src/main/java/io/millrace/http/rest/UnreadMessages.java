@@ -37,7 +37,7 @@ final class UnreadMessages {
                 for (var message : reader.read(kafka, 1))
                     ages.put(
                             partition.getKey(), Math.max(0, (System.currentTimeMillis() - message.timestamp()) / 1000));
-            } catch (Problem _) {
+            } catch (ClientException _) {
                 // the client may describe the group, but not read the topic
                 break;
             }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.http.rest.KafkaSession;
 import io.millrace.http.rest.OffsetLookup;
-import io.millrace.http.rest.Problem;
 import io.millrace.http.rest.StoredMessage;
 import io.millrace.http.rest.TopicReader;
 import io.millrace.metadata.image.PartitionState;
@@ -107,12 +106,12 @@ final class SchemaTopic {
         if (topic.get().partitions().getFirst().leader() == PartitionState.NO_LEADER) return "it has no leader";
         try {
             return readToEnd(topic.get());
-        } catch (Problem | IOException e) {
+        } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
     }
 
-    private String readToEnd(Topic topic) throws Problem, IOException, InterruptedException {
+    private String readToEnd(Topic topic) throws IOException, InterruptedException {
         int epoch = topic.partitions().getFirst().leaderEpoch();
         // At first a new leader may not know all that is committed. It tells its end when it does.
         long end = epoch == leaderEpoch

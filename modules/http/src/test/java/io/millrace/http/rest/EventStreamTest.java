@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 /// Messages can be read again after a failure of their leader.
@@ -51,7 +53,7 @@ final class EventStreamTest {
         var reader = new TopicReader(TopicInMemory.NAME, false);
         reader.seek(0, 0L);
         reader.seek(1, 0L);
-        assertThrows(Problem.class, () -> reader.read(topic, 10));
+        assertThrows(ClientException.class, () -> reader.read(topic, 10));
         assertEquals(Map.of(0, 0L, 1, 0L), reader.positions());
     }
 
@@ -78,9 +80,9 @@ final class EventStreamTest {
         private int polls;
 
         @Override
-        public List<StoredMessage> poll(int max, Duration timeout) throws Problem, IOException, InterruptedException {
+        public List<StoredMessage> poll(int max, Duration timeout) throws IOException, InterruptedException {
             return switch (polls++) {
-                case 0 -> throw Problem.of(503, "not available now", "no leader", "retry later");
+                case 0 -> throw ClientException.refused(Errors.LEADER_NOT_AVAILABLE, Optional.empty(), "topic orders");
                 case 1 -> throw new UnansweredException("no connection");
                 default -> messages.poll(max, timeout);
             };

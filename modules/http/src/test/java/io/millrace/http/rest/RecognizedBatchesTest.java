@@ -17,8 +17,8 @@ class RecognizedBatchesTest {
         for (int count = 0; ; count++) {
             try {
                 batches.add(1, nodes, nowNs);
-            } catch (Problem problem) {
-                assertEquals(503, problem.status());
+            } catch (ClientException e) {
+                assertEquals(new Failure.TooManyKeys(), e.failure());
                 return count;
             }
         }
@@ -44,9 +44,9 @@ class RecognizedBatchesTest {
     }
 
     @Test
-    void aRequestWithManyPartitionsCountsForAll() throws Problem {
+    void aRequestWithManyPartitionsCountsForAll() throws ClientException {
         var batches = new RecognizedBatches(HEAP_BYTES, 0);
         batches.add(1_000_000, 1, 0);
-        assertThrows(Problem.class, () -> batches.add(1, 1, 0));
+        assertThrows(ClientException.class, () -> batches.add(1, 1, 0));
     }
 }

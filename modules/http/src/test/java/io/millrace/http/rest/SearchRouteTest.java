@@ -31,6 +31,11 @@ final class SearchRouteTest {
         return new ObjectMapper().readTree(route.handle(request).body().array());
     }
 
+    private static Problem problem(TopicInMemory topic, String query) {
+        return Problem.of(
+                assertThrows(ClientException.class, () -> search(topic, query)).failure());
+    }
+
     @Test
     void aPartitionWithoutALeaderIsNamedAndTheOthersAreSearched() throws Exception {
         var topic = new TopicInMemory().with("a").with("b").with("c").withoutLeader(1);
@@ -55,7 +60,7 @@ final class SearchRouteTest {
     void aMissingPartitionIsAnsweredWithThoseThatThereAre() {
         var topic = new TopicInMemory().with("a").with("b");
         for (var query : List.of("partition=9", "offset=9:0")) {
-            var problem = assertThrows(Problem.class, () -> search(topic, query));
+            var problem = problem(topic, query);
             assertEquals("topic orders has the partitions 0 to 1", problem.getMessage());
         }
     }
@@ -63,13 +68,13 @@ final class SearchRouteTest {
     @Test
     void aSearchFailsIfNoPartitionHasALeader() {
         var topic = new TopicInMemory().with("a").withoutLeader(0);
-        assertEquals(503, assertThrows(Problem.class, () -> search(topic, "")).status());
+        assertEquals(503, problem(topic, "").status());
     }
 
     @Test
     void aClientWithoutTheRightLearnsWhichCommandGrantsIt() {
         var topic = new TopicInMemory().with("a").withoutRight();
-        var problem = assertThrows(Problem.class, () -> search(topic, ""));
+        var problem = problem(topic, "");
         assertEquals(403, problem.status());
         var json = new JsonOutput();
         problem.writeTo(json);

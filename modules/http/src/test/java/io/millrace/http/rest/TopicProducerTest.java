@@ -36,7 +36,7 @@ class TopicProducerTest {
     }
 
     private Outcome write(short acks, @Nullable IdempotencyKey key) throws Exception {
-        var messages = MessageParser.parse("{\"value\": 1}".getBytes(UTF_8)).messages();
+        var messages = List.of(new NewMessage(null, "null", UTF_8.encode("1"), List.of(), null, null));
         return new TopicProducer(leader, "orders", acks, key, producers)
                 .write(messages, new RecognizedBatches(1 << 30, System.nanoTime()))
                 .getFirst();
@@ -85,7 +85,7 @@ class TopicProducerTest {
     void withAcks1AMessageThatWasAppendedIsNotSentAgain() throws Exception {
         leader.responses.addAll(List.of(refusedAfterAppend(), OrdersLeader.written(7)));
         var failed = assertInstanceOf(Outcome.Failed.class, write((short) 1, null));
-        assertEquals(504, failed.problem().status());
+        assertInstanceOf(Failure.Unconfirmed.class, failed.failure());
         assertEquals(1, leader.responses.size());
         assertFalse(received(0).hasProducerId());
     }
@@ -137,8 +137,9 @@ class TopicProducerTest {
     @Test
     void aFailureAfterAnUnknownOutcomeIsUnknownToo() throws Exception {
         leader.responses.addAll(List.of(refusedAfterAppend(), refused(Errors.TOPIC_AUTHORIZATION_FAILED)));
-        assertEquals(
-                504, assertInstanceOf(Outcome.Failed.class, write()).problem().status());
+        assertInstanceOf(
+                Failure.Unconfirmed.class,
+                assertInstanceOf(Outcome.Failed.class, write()).failure());
     }
 
     @Test
