@@ -10,9 +10,33 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>client</artifactId>
-  <description>What a Kafka client of Millrace does, for the command line and the REST API.</description>
+  <description>A Kafka client, and the rules that the command line and the REST API share.</description>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>metadata</artifactId></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.tinylog</groupId><artifactId>slf4j-tinylog</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.tinylog</groupId><artifactId>tinylog-impl</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Sessions with a cluster in memory, for the tests of http. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals><goal>test-jar</goal></goals>
+            <configuration>
+              <!-- Also a build without tests, which is what bin/millrace makes, must find the artifact. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

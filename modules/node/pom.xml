@@ -25,6 +25,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>replica</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>rpc</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>queue</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId></dependency>

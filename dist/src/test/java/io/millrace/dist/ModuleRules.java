@@ -67,7 +67,7 @@ final class ModuleRules {
             Map.entry("replica", Set.of("coordinator")),
             Map.entry("quorum", Set.of("disk", "logdir", "log")),
             Map.entry("http", Set.of("disk", "logdir", "log", "replica")),
-            Map.entry("client", without(LAYERS.keySet(), Set.of("model", "config", "wire"))),
+            Map.entry("client", without(LAYERS.keySet(), Set.of("model", "config", "wire", "metadata"))),
             Map.entry(
                     "cli",
                     without(LAYERS.keySet(), Set.of("model", "config", "wire", "certificate", "registry", "client"))),

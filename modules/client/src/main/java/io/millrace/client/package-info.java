@@ -1,6 +1,19 @@
-/// # client: what the command line and the REST API both do
+/// # client: a Kafka client, and the rules that the command line and the REST API share
 ///
-/// - `deadletter`: listing, redriving and purging dead letters.
+/// The REST API and the schema registry send their Kafka requests with this client. The command line sends its
+/// requests with Apache Kafka's clients, and calls only the pure functions here.
+///
+/// - **Not responsible for** connections (`node` implements [KafkaSession]), HTTP, JSON or terminals.
+/// - **Thread** calls block, and run on the virtual thread of their request.
+///
+/// Read [KafkaSession] first, then [Failure], the reasons for a [ClientException].
+///
+/// - `topic`: metadata, leaders, offsets and sizes of partitions
+/// - `produce`: idempotent and transactional producers
+/// - `read`: fetching committed messages, and waiting for new messages
+/// - `group`: members, descriptions and offsets of groups
+/// - `cluster`: nodes, settings, and what is wrong with a cluster
+/// - `deadletter`: listing, redriving and purging dead letters
 @NullMarked
 package io.millrace.client;
 

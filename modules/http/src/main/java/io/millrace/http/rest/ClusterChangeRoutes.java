@@ -1,5 +1,7 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.KafkaSession;
+import io.millrace.client.cluster.Setting;
 import io.millrace.config.ServerSettings;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;

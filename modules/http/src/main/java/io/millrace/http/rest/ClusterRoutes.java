@@ -1,6 +1,10 @@
 package io.millrace.http.rest;
 
-import io.millrace.http.rest.ClusterState.Quorum;
+import io.millrace.client.cluster.ClusterProblem;
+import io.millrace.client.cluster.ClusterState;
+import io.millrace.client.cluster.ClusterState.Quorum;
+import io.millrace.client.cluster.NodeStatus;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.wire.LogDirStatusField;
 import java.io.IOException;

@@ -1,9 +1,14 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.KafkaSession;
 import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.client.deadletter.DeadLetterPurge;
 import io.millrace.client.deadletter.DeadLetterSelection;
+import io.millrace.client.read.StoredMessage;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionLeaders;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,5 +1,7 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.KafkaSession;
+import io.millrace.client.read.StoredMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

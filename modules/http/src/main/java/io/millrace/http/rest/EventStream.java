@@ -2,6 +2,10 @@ package io.millrace.http.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.read.MessageSource;
+import io.millrace.client.read.StoredMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

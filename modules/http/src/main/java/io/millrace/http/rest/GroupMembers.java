@@ -2,6 +2,13 @@ package io.millrace.http.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.KafkaSession;
+import io.millrace.client.group.GroupMember;
+import io.millrace.client.group.MemberKey;
+import io.millrace.client.read.MessageSource;
+import io.millrace.client.read.NewRecords;
+import io.millrace.client.read.StoredMessage;
+import io.millrace.client.read.Wakeup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

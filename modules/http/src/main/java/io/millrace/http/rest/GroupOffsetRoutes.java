@@ -1,8 +1,14 @@
 package io.millrace.http.rest;
 
-import io.millrace.http.rest.CoordinatorRequests.Committed;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.group.CoordinatorRequests;
+import io.millrace.client.group.CoordinatorRequests.Committed;
+import io.millrace.client.group.GroupDescription;
+import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.group.ShareGroupRequests.Progress;
+import io.millrace.client.group.UnreadMessages;
+import io.millrace.client.topic.OffsetLookup;
 import io.millrace.http.rest.OffsetsToCommit.Partition;
-import io.millrace.http.rest.ShareGroupRequests.Progress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,9 @@
 package io.millrace.http.rest;
 
-import io.millrace.http.rest.GroupDescription.Member;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.group.GroupDescription;
+import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.Node;
 import java.io.IOException;
 import java.time.Duration;

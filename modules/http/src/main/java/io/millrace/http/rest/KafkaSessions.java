@@ -1,6 +1,7 @@
 package io.millrace.http.rest;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.millrace.client.KafkaSession;
 import io.millrace.http.server.HttpListener;
 import java.net.InetSocketAddress;
 

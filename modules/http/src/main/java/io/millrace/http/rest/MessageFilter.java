@@ -2,6 +2,7 @@ package io.millrace.http.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.read.StoredMessage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;

@@ -2,6 +2,7 @@ package io.millrace.http.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.produce.NewMessage;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

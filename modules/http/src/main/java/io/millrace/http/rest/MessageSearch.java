@@ -1,5 +1,8 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.KafkaSession;
+import io.millrace.client.read.StoredMessage;
+import io.millrace.client.read.TopicReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

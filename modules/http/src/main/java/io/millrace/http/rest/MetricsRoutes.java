@@ -2,6 +2,8 @@ package io.millrace.http.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.KafkaSession;
+import io.millrace.client.NodeRequests;
 import io.millrace.metadata.image.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,12 @@
 package io.millrace.http.rest;
 
-import io.millrace.http.rest.CoordinatorRequests.Committed;
+import io.millrace.client.ClientException;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.group.CoordinatorRequests;
+import io.millrace.client.group.CoordinatorRequests.Committed;
+import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionLeaders;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

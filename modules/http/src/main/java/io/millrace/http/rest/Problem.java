@@ -1,5 +1,6 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.Failure;
 import io.millrace.model.access.MissingRight;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;

@@ -3,7 +3,12 @@ package io.millrace.http.rest;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.http.rest.TopicProducer.Outcome;
+import io.millrace.client.produce.IdempotencyKey;
+import io.millrace.client.produce.IdempotentProducers;
+import io.millrace.client.produce.NewMessage;
+import io.millrace.client.produce.RecognizedBatches;
+import io.millrace.client.produce.TopicProducer;
+import io.millrace.client.produce.TopicProducer.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.cluster.ClusterState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,5 +1,12 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.group.GroupMember;
+import io.millrace.client.read.MessageSource;
+import io.millrace.client.read.NewRecords;
+import io.millrace.client.read.PartitionSource;
+import io.millrace.client.read.StoredMessage;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionLeaders;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;

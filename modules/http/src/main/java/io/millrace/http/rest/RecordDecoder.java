@@ -1,5 +1,6 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.KafkaSession;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,16 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.KafkaSession;
 import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterOrigin;
 import io.millrace.client.deadletter.DeadLetterSelection;
 import io.millrace.client.deadletter.Redrive;
 import io.millrace.client.deadletter.RedriveProgress;
-import io.millrace.http.rest.CoordinatorRequests.Committed;
-import io.millrace.http.rest.TransactionalProducer.Target;
+import io.millrace.client.group.CoordinatorRequests.Committed;
+import io.millrace.client.produce.TransactionalProducer;
+import io.millrace.client.produce.TransactionalProducer.Target;
+import io.millrace.client.read.TopicReader;
 import io.millrace.model.record.LogRecord;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,6 +2,11 @@ package io.millrace.http.rest;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.millrace.client.ClientException;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.group.MemberKey;
+import io.millrace.client.read.NewRecords;
+import io.millrace.client.read.NodeFetches;
 import io.millrace.http.rest.KafkaSessions.Credentials;
 import java.io.IOException;
 import java.nio.ByteBuffer;

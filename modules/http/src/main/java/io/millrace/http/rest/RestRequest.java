@@ -3,6 +3,7 @@ package io.millrace.http.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
+import io.millrace.client.KafkaSession;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;

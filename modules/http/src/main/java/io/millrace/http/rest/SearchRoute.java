@@ -1,5 +1,10 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.read.NewRecords;
+import io.millrace.client.read.PartitionSource;
+import io.millrace.client.read.StoredMessage;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.http.rest.MessageSearch.Order;
 import io.millrace.http.rest.MessageSearch.Result;
 import io.millrace.metadata.image.Topic;

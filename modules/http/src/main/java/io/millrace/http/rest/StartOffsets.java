@@ -1,5 +1,7 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.metadata.image.Topic;
 import java.io.IOException;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.KafkaSession;
+import io.millrace.client.cluster.Setting;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,5 +1,9 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.cluster.Setting;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionSizes;
+import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.millrace.http.rest;
 
+import io.millrace.client.KafkaSession;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

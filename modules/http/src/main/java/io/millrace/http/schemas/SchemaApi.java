@@ -3,13 +3,13 @@ package io.millrace.http.schemas;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
 import io.millrace.http.rest.BrowserRequests;
-import io.millrace.http.rest.KafkaSession;
 import io.millrace.http.rest.KafkaSessions;
 import io.millrace.http.rest.KafkaSessions.Credentials;
 import io.millrace.http.rest.Problem;
 import io.millrace.http.rest.RequestBodies;
-import io.millrace.http.rest.UnansweredException;
 import io.millrace.model.access.AccessRules;
 import io.millrace.registry.rest.RegistryReply;
 import io.millrace.registry.rest.RegistryRequest;

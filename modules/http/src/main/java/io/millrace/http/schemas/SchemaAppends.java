@@ -1,6 +1,6 @@
 package io.millrace.http.schemas;
 
-import io.millrace.http.rest.UnansweredException;
+import io.millrace.client.UnansweredException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.apache.kafka.common.Uuid;

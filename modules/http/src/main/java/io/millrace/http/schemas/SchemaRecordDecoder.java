@@ -1,6 +1,6 @@
 package io.millrace.http.schemas;
 
-import io.millrace.http.rest.KafkaSession;
+import io.millrace.client.KafkaSession;
 import io.millrace.http.rest.RecordDecoder;
 import io.millrace.model.access.AccessRules;
 import io.millrace.registry.SchemaRegistry;

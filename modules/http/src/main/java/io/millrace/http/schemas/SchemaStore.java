@@ -2,8 +2,8 @@ package io.millrace.http.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.http.rest.KafkaSession;
-import io.millrace.http.rest.UnansweredException;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.registry.SchemaRegistry;

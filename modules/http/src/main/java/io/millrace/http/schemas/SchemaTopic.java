@@ -2,10 +2,10 @@ package io.millrace.http.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.http.rest.KafkaSession;
-import io.millrace.http.rest.OffsetLookup;
-import io.millrace.http.rest.StoredMessage;
-import io.millrace.http.rest.TopicReader;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.read.StoredMessage;
+import io.millrace.client.read.TopicReader;
+import io.millrace.client.topic.OffsetLookup;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.registry.SchemaRegistry;

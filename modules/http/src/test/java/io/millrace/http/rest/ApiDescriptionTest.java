@@ -83,7 +83,7 @@ class ApiDescriptionTest {
     @Test
     void everyFieldThatIsWrittenIsDescribed() throws IOException {
         var written = new TreeSet<String>();
-        try (var files = Files.list(SOURCES)) {
+        try (var files = Files.walk(SOURCES).filter(Files::isRegularFile)) {
             for (var file : files.toList())
                 FIELD.matcher(Files.readString(file)).results().forEach(call -> written.add(call.group(1)));
         }

@@ -5,6 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.read.MessageSource;
+import io.millrace.client.read.NewRecords;
+import io.millrace.client.read.PartitionSource;
+import io.millrace.client.read.StoredMessage;
+import io.millrace.client.read.TopicInMemory;
+import io.millrace.client.read.TopicReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;

@@ -3,6 +3,7 @@ package io.millrace.http.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.client.produce.IdempotencyKey;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;

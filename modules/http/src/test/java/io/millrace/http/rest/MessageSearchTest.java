@@ -3,6 +3,7 @@ package io.millrace.http.rest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.millrace.client.read.TopicInMemory;
 import io.millrace.http.rest.MessageSearch.Order;
 import java.util.Map;
 import java.util.Objects;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.client.Failure;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;

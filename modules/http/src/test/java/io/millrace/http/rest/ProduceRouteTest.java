@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.sun.net.httpserver.Headers;
+import io.millrace.client.produce.OrdersLeader;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.Headers;
+import io.millrace.client.read.NewRecords;
+import io.millrace.client.read.TopicInMemory;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.millrace.http.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.http.rest.TestSession;
-import io.millrace.http.rest.UnansweredException;
+import io.millrace.client.TestSession;
+import io.millrace.client.UnansweredException;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;

@@ -1,6 +1,6 @@
 package io.millrace.node.cluster;
 
-import io.millrace.http.rest.UnansweredException;
+import io.millrace.client.UnansweredException;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import java.time.Duration;

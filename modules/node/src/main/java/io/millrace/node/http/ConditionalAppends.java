@@ -1,6 +1,6 @@
 package io.millrace.node.http;
 
-import io.millrace.http.rest.UnansweredException;
+import io.millrace.client.UnansweredException;
 import io.millrace.http.schemas.SchemaAppends;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;

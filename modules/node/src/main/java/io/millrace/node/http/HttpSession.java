@@ -3,9 +3,9 @@ package io.millrace.node.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.broker.InProcessConnection;
-import io.millrace.http.rest.KafkaSession;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
 import io.millrace.http.rest.Problem;
-import io.millrace.http.rest.UnansweredException;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.node.cluster.ResponseWait;

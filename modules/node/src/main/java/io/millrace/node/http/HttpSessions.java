@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.broker.CertificateFrameHandler;
 import io.millrace.broker.InProcessConnection;
+import io.millrace.client.KafkaSession;
 import io.millrace.config.SaslSettings;
-import io.millrace.http.rest.KafkaSession;
 import io.millrace.http.rest.KafkaSessions;
 import io.millrace.http.rest.Problem;
 import io.millrace.model.Clock;

@@ -1,8 +1,8 @@
 package io.millrace.node.http;
 
 import io.millrace.broker.InProcessConnection;
-import io.millrace.http.rest.KafkaSession;
-import io.millrace.http.rest.UnansweredException;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;

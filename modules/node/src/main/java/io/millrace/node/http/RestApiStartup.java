@@ -1,12 +1,12 @@
 package io.millrace.node.http;
 
+import io.millrace.client.read.NodeFetches;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.TlsSettings;
 import io.millrace.http.rest.KafkaSessions;
 import io.millrace.http.rest.MetricsSources;
-import io.millrace.http.rest.NodeFetches;
 import io.millrace.http.rest.RestApi;
 import io.millrace.http.rest.SampledMetrics;
 import io.millrace.http.schemas.SchemaApi;

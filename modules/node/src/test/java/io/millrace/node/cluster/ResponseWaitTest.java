@@ -3,7 +3,7 @@ package io.millrace.node.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.millrace.http.rest.UnansweredException;
+import io.millrace.client.UnansweredException;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.Node;

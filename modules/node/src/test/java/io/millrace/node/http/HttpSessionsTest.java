@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.http.rest.KafkaSession;
+import io.millrace.client.KafkaSession;
 import io.millrace.http.rest.KafkaSessions.Credentials;
 import io.millrace.http.rest.Problem;
 import io.millrace.metadata.image.ClusterImage;

@@ -1,0 +1,33 @@
+package io.millrace.client;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The client could not do what it was asked, for a known reason. If a node does not respond, there is an
+/// [UnansweredException] instead.
+public final class ClientException extends IOException {
+
+    private static final long serialVersionUID = 1;
+
+    private final transient Failure failure;
+
+    public ClientException(Failure failure) {
+        super(failure.detail());
+        this.failure = failure;
+    }
+
+    /// The cluster has responded with an error; see [Failure.Refused#of].
+    public static ClientException refused(Errors code, Optional<String> message, String subject) {
+        return new ClientException(Failure.Refused.of(code, message, subject));
+    }
+
+    public Failure failure() {
+        return failure;
+    }
+
+    /// Whether the user lacks a right on a topic, a group or the cluster.
+    public boolean isMissingRight() {
+        return failure instanceof Failure.Refused refused && refused.isMissingRight();
+    }
+}

@@ -1,0 +1,108 @@
+package io.millrace.client;
+
+import java.util.Optional;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Why the client could not do what it was asked. The caller says what its user can do about that.
+public sealed interface Failure {
+
+    /// What went wrong, as part of a sentence.
+    String detail();
+
+    /// Whether the same request may succeed later.
+    default boolean isTemporary() {
+        return switch (this) {
+            case Refused(var code, var _) ->
+                code.exception() instanceof RetriableException
+                        && code != Errors.UNKNOWN_TOPIC_OR_PARTITION
+                        && code != Errors.UNKNOWN_TOPIC_ID
+                        && code != Errors.THROTTLING_QUOTA_EXCEEDED;
+            case TooManyWaiting _, TooManyKeys _ -> true;
+            case NoSuchPartition _, OffsetAfterEnd _, OtherKindOfGroup _, Fenced _, KeyReused _, Unconfirmed _ -> false;
+        };
+    }
+
+    /// The cluster has responded with an error.
+    record Refused(Errors code, String detail) implements Failure {
+
+        /// @param message of the response; may be missing
+        /// @param subject what the request was about, such as `topic orders`
+        public static Refused of(Errors code, Optional<String> message, String subject) {
+            var reason = message.filter(text -> !text.isEmpty() && !text.equals(code.message()))
+                    .orElse(code == Errors.UNKNOWN_TOPIC_OR_PARTITION ? "it does not exist" : code.message());
+            return new Refused(code, subject + ": " + reason);
+        }
+
+        /// Whether the user lacks a right on a topic, a group or the cluster.
+        public boolean isMissingRight() {
+            return code == Errors.TOPIC_AUTHORIZATION_FAILED
+                    || code == Errors.GROUP_AUTHORIZATION_FAILED
+                    || code == Errors.CLUSTER_AUTHORIZATION_FAILED;
+        }
+    }
+
+    /// The topic exists, but not the partition.
+    ///
+    /// @param partitions how many the topic has
+    record NoSuchPartition(String topic, int partitions) implements Failure {
+        @Override
+        public String detail() {
+            var existing = partitions == 1 ? "only partition 0" : "the partitions 0 to " + (partitions - 1);
+            return "topic %s has %s".formatted(topic, existing);
+        }
+    }
+
+    /// A read begins after the end of its partition.
+    record OffsetAfterEnd(String topic, int partition, long offset, long end) implements Failure {
+        @Override
+        public String detail() {
+            return "partition %d of %s has no offset %d yet: it ends at %d".formatted(partition, topic, offset, end);
+        }
+    }
+
+    /// The members of the group use a protocol that this client cannot take part in.
+    record OtherKindOfGroup(String group) implements Failure {
+        @Override
+        public String detail() {
+            return "group %s has members with another protocol".formatted(group);
+        }
+    }
+
+    /// Another producer has taken over the transactional id.
+    record Fenced() implements Failure {
+        @Override
+        public String detail() {
+            return "another request has begun to do the same";
+        }
+    }
+
+    /// The limit for requests that wait for new messages is reached.
+    record TooManyWaiting() implements Failure {
+        @Override
+        public String detail() {
+            return "too many requests wait for messages at this node";
+        }
+    }
+
+    /// The limit for batches with an idempotency key is reached.
+    record TooManyKeys() implements Failure {
+        @Override
+        public String detail() {
+            return "too many requests have an idempotency key at the moment";
+        }
+    }
+
+    /// Other messages were written with the same idempotency key.
+    record KeyReused() implements Failure {
+        @Override
+        public String detail() {
+            return "other messages were written with this idempotency key";
+        }
+    }
+
+    /// It is not known whether a message was written.
+    ///
+    /// @param hasKey whether it has an idempotency key, which makes it safe to send it again
+    record Unconfirmed(String detail, boolean hasKey) implements Failure {}
+}

@@ -1,0 +1,47 @@
+package io.millrace.client;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends the same request to several nodes at the same time.
+public final class NodeRequests {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRequests.class);
+
+    /// How long to wait for a node that may be down. The others have answered by then.
+    public static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private NodeRequests() {}
+
+    @FunctionalInterface
+    public interface Request<R> {
+        R send(int node) throws IOException, InterruptedException;
+    }
+
+    /// The responses by node. Nodes that do not respond are left out.
+    public static <R> Map<Integer, R> sendToAll(Collection<Integer> nodes, Request<R> request)
+            throws InterruptedException {
+        var pending = new TreeMap<Integer, Future<R>>();
+        var responses = new TreeMap<Integer, R>();
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int node : nodes) pending.put(node, threads.submit(() -> request.send(node)));
+            for (var each : pending.entrySet()) {
+                try {
+                    responses.put(each.getKey(), each.getValue().get());
+                } catch (ExecutionException e) {
+                    if (!(e.getCause() instanceof IOException)) throw new IllegalStateException(e.getCause());
+                    LOG.debug("node {} does not respond", each.getKey(), e.getCause());
+                }
+            }
+        }
+        return responses;
+    }
+}

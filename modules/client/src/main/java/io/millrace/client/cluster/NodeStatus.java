@@ -1,0 +1,143 @@
+package io.millrace.client.cluster;
+
+import io.millrace.client.KafkaSession;
+import io.millrace.client.NodeRequests;
+import io.millrace.client.topic.PartitionSizes;
+import io.millrace.config.ServerSettings;
+import io.millrace.model.LogDirStatus;
+import io.millrace.wire.LogDirStatusField;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
+import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/// A node of the cluster, as `millrace node list` shows it.
+///
+/// @param disks    empty if it does not respond, or if the client may not see them
+/// @param settings by name; empty if it does not respond, or if the client may not see them
+public record NodeStatus(
+        DescribeClusterBroker node, State state, List<DescribeLogDirsResult> disks, Map<String, String> settings) {
+
+    private static final int DESCRIBE_CLUSTER = 2;
+
+    public enum State {
+        UP,
+        /// Up, but leads no partitions: its leadership was moved to other nodes.
+        DRAINED,
+        /// Up, but its disk is full.
+        FULL,
+        /// Up, but its disk does not respond.
+        STALLED,
+        /// Not fenced by the controller, but does not respond to this node.
+        SILENT,
+        /// It has stopped, the controller cannot reach it, or its disk has failed.
+        FENCED;
+
+        public String format() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /// What a node says of itself.
+    private record Response(List<DescribeLogDirsResult> disks, Map<String, String> settings) {}
+
+    /// All nodes by id.
+    public static List<NodeStatus> all(KafkaSession kafka) throws IOException, InterruptedException {
+        var response = kafka.send(
+                kafka.nodeId(),
+                ApiKeys.DESCRIBE_CLUSTER,
+                DESCRIBE_CLUSTER,
+                new DescribeClusterRequestData().setIncludeFencedBrokers(true),
+                DescribeClusterResponseData.class,
+                NodeRequests.TIMEOUT);
+        var nodes = response.brokers().stream()
+                .sorted(Comparator.comparingInt(DescribeClusterBroker::brokerId))
+                .toList();
+        var ids = nodes.stream().map(DescribeClusterBroker::brokerId).toList();
+        var answers = NodeRequests.sendToAll(ids, node -> new Response(disksOf(kafka, node), settingsOf(kafka, node)));
+        return nodes.stream()
+                .map(node -> of(node, Optional.ofNullable(answers.get(node.brokerId()))))
+                .toList();
+    }
+
+    private static NodeStatus of(DescribeClusterBroker node, Optional<Response> response) {
+        var state = node.isFenced()
+                ? State.FENCED
+                : response.map(NodeStatus::stateOf).orElse(State.SILENT);
+        var known = response.orElse(new Response(List.of(), Map.of()));
+        return new NodeStatus(node, state, known.disks(), known.settings());
+    }
+
+    private static State stateOf(Response response) {
+        for (var disk : response.disks()) {
+            var status = LogDirStatusField.read(disk);
+            if (!status.isWritable()) return status.state() == LogDirStatus.State.FULL ? State.FULL : State.STALLED;
+        }
+        boolean isDrained = "false".equals(response.settings().get(ServerSettings.LEADERSHIP_ALLOWED.name()));
+        return isDrained ? State.DRAINED : State.UP;
+    }
+
+    /// The disks without the partitions on them.
+    private static List<DescribeLogDirsResult> disksOf(KafkaSession kafka, int node)
+            throws IOException, InterruptedException {
+        return kafka.send(
+                        node,
+                        ApiKeys.DESCRIBE_LOG_DIRS,
+                        PartitionSizes.DESCRIBE_LOG_DIRS,
+                        new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()),
+                        DescribeLogDirsResponseData.class,
+                        NodeRequests.TIMEOUT)
+                .results();
+    }
+
+    private static Map<String, String> settingsOf(KafkaSession kafka, int node)
+            throws IOException, InterruptedException {
+        return Setting.ofNode(kafka, node).orElse(List.of()).stream()
+                .filter(setting -> setting.value() != null)
+                .collect(Collectors.toMap(Setting::name, setting -> String.valueOf(setting.value())));
+    }
+
+    public int id() {
+        return node.brokerId();
+    }
+
+    /// What is wrong with its disk; empty if nothing is, or if that is not known.
+    String diskProblem() {
+        return disks.stream()
+                .map(disk -> LogDirStatusField.read(disk).reason())
+                .filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    /// Whether it runs without one of its log directories, whose disk has failed or is not mounted.
+    boolean lacksDisk() {
+        if (state == State.FENCED || state == State.SILENT) return false;
+        return disks.stream()
+                .map(LogDirStatusField::read)
+                .anyMatch(disk -> disk.state() == LogDirStatus.State.FAILED
+                        || (disk.isWritable() && !disk.reason().isEmpty()));
+    }
+
+    /// Whether it gets no new replicas; empty if that is not known.
+    public Optional<Boolean> isCordoned() {
+        return Optional.ofNullable(settings.get(ServerSettings.CORDONED_LOG_DIRS.name()))
+                .map("*"::equals);
+    }
+
+    /// Where its replicas move: `any`, or a node id. Empty if they stay, or if that is not known.
+    public String movesTo() {
+        return settings.getOrDefault(ServerSettings.REPLICAS_MOVE_TO.name(), "");
+    }
+}

@@ -1,0 +1,137 @@
+package io.millrace.client.cluster;
+
+import io.millrace.client.KafkaSession;
+import io.millrace.client.NodeRequests;
+import io.millrace.config.ConfigSource;
+import io.millrace.metadata.image.ConfigResource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The effective value of a setting of a topic or node.
+///
+/// @param value  null if it is secret
+/// @param source what it is set for, in the words of `millrace config list`
+public record Setting(String name, @Nullable String value, String source, String documentation) {
+
+    /// The source of a topic's own settings.
+    public static final String TOPIC = "topic";
+
+    private static final int DESCRIBE_CONFIGS = 4;
+    private static final int INCREMENTAL_ALTER_CONFIGS = 1;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
+
+    /// The settings of a topic by name; empty if the client may not see them.
+    public static Optional<List<Setting>> ofTopic(KafkaSession kafka, String topic)
+            throws IOException, InterruptedException {
+        return describe(kafka, kafka.nodeId(), ConfigResource.Kind.TOPIC, topic, TIMEOUT);
+    }
+
+    /// The settings of a node; empty if the client may not see them.
+    static Optional<List<Setting>> ofNode(KafkaSession kafka, int node) throws IOException, InterruptedException {
+        return describe(kafka, node, ConfigResource.Kind.BROKER, Integer.toString(node), NodeRequests.TIMEOUT);
+    }
+
+    private static Optional<List<Setting>> describe(
+            KafkaSession kafka, int node, ConfigResource.Kind kind, String name, Duration timeout)
+            throws IOException, InterruptedException {
+        var request = new DescribeConfigsRequestData()
+                .setIncludeSynonyms(true)
+                .setIncludeDocumentation(kind == ConfigResource.Kind.TOPIC)
+                .setResources(List.of(new DescribeConfigsResource()
+                        .setResourceType((byte) kind.code())
+                        .setResourceName(name)));
+        var result = kafka.send(
+                        node,
+                        ApiKeys.DESCRIBE_CONFIGS,
+                        DESCRIBE_CONFIGS,
+                        request,
+                        DescribeConfigsResponseData.class,
+                        timeout)
+                .results()
+                .getFirst();
+        if (result.errorCode() != Errors.NONE.code()) return Optional.empty();
+        return Optional.of(result.configs().stream()
+                .map(Setting::of)
+                .sorted(Comparator.comparing(Setting::name))
+                .toList());
+    }
+
+    /// Changes settings, all or none of them.
+    ///
+    /// @param config null resets a setting to its default
+    public static AlterConfigsResourceResponse alter(
+            KafkaSession kafka, ConfigResource.Kind kind, String name, Map<String, @Nullable String> config)
+            throws IOException, InterruptedException {
+        var changes = new AlterableConfigCollection();
+        config.forEach((setting, value) -> changes.add(new AlterableConfig()
+                .setName(setting)
+                .setValue(value)
+                .setConfigOperation((value == null ? OpType.DELETE : OpType.SET).id())));
+        var resource = new AlterConfigsResource()
+                .setResourceType((byte) kind.code())
+                .setResourceName(name)
+                .setConfigs(changes);
+        var request = new IncrementalAlterConfigsRequestData()
+                .setResources(
+                        new AlterConfigsResourceCollection(List.of(resource).iterator()));
+        // a node changes only its own settings
+        int node = kind == ConfigResource.Kind.BROKER ? Integer.parseInt(name) : kafka.nodeId();
+        return kafka.send(
+                        node,
+                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                        INCREMENTAL_ALTER_CONFIGS,
+                        request,
+                        IncrementalAlterConfigsResponseData.class,
+                        CHANGE_TIMEOUT)
+                .responses()
+                .getFirst();
+    }
+
+    private static Setting of(DescribeConfigsResourceResult entry) {
+        var documentation = entry.documentation();
+        return new Setting(entry.name(), entry.value(), sourceOf(entry), documentation == null ? "" : documentation);
+    }
+
+    /// Topic settings that Kafka does not have are listed as read-only defaults, so that nobody copies them to Kafka;
+    /// their synonyms have the true source.
+    private static String sourceOf(DescribeConfigsResourceResult entry) {
+        boolean hasTrueSource = entry.readOnly()
+                && entry.configSource() == ConfigSource.DEFAULT.id()
+                && !entry.synonyms().isEmpty();
+        byte id = hasTrueSource ? entry.synonyms().getFirst().source() : entry.configSource();
+        return Arrays.stream(ConfigSource.values())
+                .filter(source -> source.id() == id)
+                .map(source -> switch (source) {
+                    case TOPIC -> TOPIC;
+                    case NODE -> "broker";
+                    case CLUSTER -> "cluster";
+                    case STARTUP -> "static";
+                    case DEFAULT -> "default";
+                    case CLIENT_METRICS -> "client-metrics";
+                    case GROUP -> "group";
+                })
+                .findFirst()
+                .orElse("unknown");
+    }
+}

@@ -1,0 +1,232 @@
+package io.millrace.client.group;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Sends requests for one consumer group or transactional id to its coordinator, and finds that again when it has
+/// moved. Any thread may use it.
+public final class CoordinatorRequests {
+
+    /// The last version before share groups.
+    private static final int FIND_COORDINATOR = 4;
+
+    /// The last version with names of topics.
+    private static final int OFFSET_FETCH = 9;
+
+    /// The last version with names of topics.
+    private static final int OFFSET_COMMIT = 9;
+
+    /// The epoch of a request that does not come from a member.
+    public static final int NO_MEMBER = -1;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration RETRY = Duration.ofMillis(50);
+    private static final int UNKNOWN = -1;
+
+    private static final byte GROUP_KEY = 0;
+    private static final byte TRANSACTION_KEY = 1;
+
+    /// The group or transactional id.
+    private final String name;
+
+    private final byte keyType;
+    private volatile int coordinator = UNKNOWN;
+
+    public CoordinatorRequests(String group) {
+        this(group, GROUP_KEY);
+    }
+
+    private CoordinatorRequests(String name, byte keyType) {
+        this.name = name;
+        this.keyType = keyType;
+    }
+
+    public static CoordinatorRequests ofTransactionalId(String id) {
+        return new CoordinatorRequests(id, TRANSACTION_KEY);
+    }
+
+    /// Sends a request to the coordinator. If that fails, the next one gets it, so it must be harmless to repeat.
+    ///
+    /// @param codeOf the error in a response that concerns the whole request, or one of them
+    public <R extends ApiMessage> R send(
+            KafkaSession kafka, ApiKeys api, int version, ApiMessage request, Class<R> type, Function<R, Errors> codeOf)
+            throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+        while (true) {
+            int node = coordinator;
+            if (node == UNKNOWN) node = findCoordinator(kafka, deadlineNs);
+            coordinator = UNKNOWN;
+            R response;
+            try {
+                response = kafka.send(node, api, version, request, type, TIMEOUT);
+            } catch (UnansweredException e) {
+                if (System.nanoTime() - deadlineNs >= 0) throw e;
+                Thread.sleep(RETRY);
+                continue;
+            }
+            var code = codeOf.apply(response);
+            if (!isTemporary(code) || System.nanoTime() - deadlineNs >= 0) {
+                if (!isTemporary(code)) coordinator = node;
+                return response;
+            }
+            Thread.sleep(RETRY);
+        }
+    }
+
+    private int findCoordinator(KafkaSession kafka, long deadlineNs) throws IOException, InterruptedException {
+        var request = new FindCoordinatorRequestData().setKeyType(keyType).setCoordinatorKeys(List.of(name));
+        while (true) {
+            var response = kafka.send(
+                    kafka.nodeId(),
+                    ApiKeys.FIND_COORDINATOR,
+                    FIND_COORDINATOR,
+                    request,
+                    FindCoordinatorResponseData.class,
+                    TIMEOUT);
+            var found = response.coordinators().getFirst();
+            var code = Errors.forCode(found.errorCode());
+            if (code == Errors.NONE) return found.nodeId();
+            if (!isTemporary(code) || System.nanoTime() - deadlineNs >= 0)
+                throw refusal(code, Optional.ofNullable(found.errorMessage()));
+            Thread.sleep(RETRY);
+        }
+    }
+
+    /// Whether the group gets a coordinator that can answer.
+    private static boolean isTemporary(Errors code) {
+        return switch (code) {
+            case NOT_COORDINATOR,
+                    COORDINATOR_NOT_AVAILABLE,
+                    COORDINATOR_LOAD_IN_PROGRESS,
+                    UNSTABLE_OFFSET_COMMIT,
+                    CONCURRENT_TRANSACTIONS -> true;
+            default -> false;
+        };
+    }
+
+    /// An offset up to which a group has read.
+    public record Committed(long offset, String metadata) {}
+
+    /// What the group has committed, by topic and partition.
+    ///
+    /// @param topics the partitions that are wanted; empty for all
+    public Map<String, Map<Integer, Committed>> committed(KafkaSession kafka, Map<String, Collection<Integer>> topics)
+            throws IOException, InterruptedException {
+        return committed(kafka, topics, true);
+    }
+
+    /// @param isStable whether to wait until open transactions of the group have ended
+    public Map<String, Map<Integer, Committed>> committed(
+            KafkaSession kafka, Map<String, Collection<Integer>> topics, boolean isStable)
+            throws IOException, InterruptedException {
+        var wanted = new OffsetFetchRequestGroup().setGroupId(name);
+        wanted.setTopics(
+                topics.isEmpty()
+                        ? null
+                        : topics.entrySet().stream()
+                                .map(topic -> new OffsetFetchRequestTopics()
+                                        .setName(topic.getKey())
+                                        .setPartitionIndexes(List.copyOf(topic.getValue())))
+                                .toList());
+        var response = send(
+                kafka,
+                ApiKeys.OFFSET_FETCH,
+                OFFSET_FETCH,
+                new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable),
+                OffsetFetchResponseData.class,
+                CoordinatorRequests::codeOf);
+        var code = codeOf(response);
+        if (code != Errors.NONE) throw refusal(code, Optional.empty());
+        var committed = new TreeMap<String, Map<Integer, Committed>>();
+        for (var topic : response.groups().getFirst().topics()) {
+            for (var partition : topic.partitions()) {
+                if (partition.committedOffset() < 0) continue;
+                var metadata = partition.metadata();
+                committed
+                        .computeIfAbsent(topic.name(), _ -> new TreeMap<>())
+                        .put(
+                                partition.partitionIndex(),
+                                new Committed(partition.committedOffset(), metadata == null ? "" : metadata));
+            }
+        }
+        return committed;
+    }
+
+    private static Errors codeOf(OffsetFetchResponseData response) {
+        var group = response.groups().getFirst();
+        if (group.errorCode() != Errors.NONE.code()) return Errors.forCode(group.errorCode());
+        for (var topic : group.topics())
+            for (var partition : topic.partitions())
+                if (partition.errorCode() != Errors.NONE.code()) return Errors.forCode(partition.errorCode());
+        return Errors.NONE;
+    }
+
+    /// Commits offsets. Returns the results by partition.
+    ///
+    /// @param member empty if the request does not come from a member
+    /// @param epoch  of the member, or [#NO_MEMBER]
+    public Map<Integer, Errors> commit(
+            KafkaSession kafka, String topic, Map<Integer, Committed> offsets, String member, int epoch)
+            throws IOException, InterruptedException {
+        var requested = new OffsetCommitRequestTopic().setName(topic);
+        offsets.forEach((partition, offset) -> requested
+                .partitions()
+                .add(new OffsetCommitRequestPartition()
+                        .setPartitionIndex(partition)
+                        .setCommittedOffset(offset.offset())
+                        .setCommittedMetadata(offset.metadata())));
+        var response = send(
+                kafka,
+                ApiKeys.OFFSET_COMMIT,
+                OFFSET_COMMIT,
+                new OffsetCommitRequestData()
+                        .setGroupId(name)
+                        .setMemberId(member)
+                        .setGenerationIdOrMemberEpoch(epoch)
+                        .setTopics(List.of(requested)),
+                OffsetCommitResponseData.class,
+                each -> resultsOf(each).values().stream()
+                        .filter(code -> code != Errors.NONE)
+                        .findFirst()
+                        .orElse(Errors.NONE));
+        return resultsOf(response);
+    }
+
+    private static Map<Integer, Errors> resultsOf(OffsetCommitResponseData response) {
+        var results = new TreeMap<Integer, Errors>();
+        for (var partition : response.topics().getFirst().partitions())
+            results.put(partition.partitionIndex(), Errors.forCode(partition.errorCode()));
+        return results;
+    }
+
+    public String group() {
+        return name;
+    }
+
+    /// What an error in a response for this group stands for.
+    public ClientException refusal(Errors code, Optional<String> message) {
+        return ClientException.refused(code, message, (keyType == GROUP_KEY ? "group " : "transactional id ") + name);
+    }
+}

@@ -1,0 +1,99 @@
+package io.millrace.client.group;
+
+import io.millrace.client.KafkaSession;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// A group of any kind with its members.
+///
+/// @param type `consumer` for the protocol of KIP-848, `classic` for the older protocol, or `share`
+public record GroupDescription(String state, String type, List<Member> members) {
+
+    private static final int CONSUMER_GROUP_DESCRIBE = 0;
+    private static final int DESCRIBE_GROUPS = 6;
+    private static final String CONSUMER = "consumer";
+
+    /// A member of a group.
+    ///
+    /// @param partitions what it reads, by topic
+    public record Member(
+            String memberId, String clientId, String clientHost, int epoch, Map<String, Set<Integer>> partitions) {}
+
+    /// Asks the coordinator of the group.
+    public static GroupDescription of(KafkaSession kafka, String group) throws IOException, InterruptedException {
+        var coordinator = new CoordinatorRequests(group);
+        var members = consumerDescription(kafka, coordinator);
+        if (members.isEmpty()) members = new ShareGroupRequests(kafka, coordinator).describe();
+        if (members.isPresent()) return members.get();
+        var response = coordinator.send(
+                kafka,
+                ApiKeys.DESCRIBE_GROUPS,
+                DESCRIBE_GROUPS,
+                new DescribeGroupsRequestData().setGroups(List.of(group)),
+                DescribeGroupsResponseData.class,
+                each -> Errors.forCode(each.groups().getFirst().errorCode()));
+        var described = response.groups().getFirst();
+        if (described.errorCode() != Errors.NONE.code())
+            throw coordinator.refusal(
+                    Errors.forCode(described.errorCode()), Optional.ofNullable(described.errorMessage()));
+        var classicMembers = new ArrayList<Member>();
+        for (var member : described.members()) {
+            var partitions = new TreeMap<String, Set<Integer>>();
+            if (described.protocolType().equals(CONSUMER) && member.memberAssignment().length > 0)
+                for (var partition : ConsumerProtocol.deserializeAssignment(ByteBuffer.wrap(member.memberAssignment()))
+                        .partitions())
+                    partitions
+                            .computeIfAbsent(partition.topic(), _ -> new TreeSet<>())
+                            .add(partition.partition());
+            classicMembers.add(new Member(member.memberId(), member.clientId(), member.clientHost(), -1, partitions));
+        }
+        return new GroupDescription(described.groupState(), "classic", classicMembers);
+    }
+
+    /// The members of a group that its coordinator knows; none if it has the older protocol.
+    public static List<Member> consumerMembers(KafkaSession kafka, CoordinatorRequests coordinator)
+            throws IOException, InterruptedException {
+        return consumerDescription(kafka, coordinator)
+                .map(GroupDescription::members)
+                .orElse(List.of());
+    }
+
+    /// The members of a group with the consumer protocol; empty if the group has the older one, or does not exist.
+    private static Optional<GroupDescription> consumerDescription(KafkaSession kafka, CoordinatorRequests coordinator)
+            throws IOException, InterruptedException {
+        var response = coordinator.send(
+                kafka,
+                ApiKeys.CONSUMER_GROUP_DESCRIBE,
+                CONSUMER_GROUP_DESCRIBE,
+                new ConsumerGroupDescribeRequestData().setGroupIds(List.of(coordinator.group())),
+                ConsumerGroupDescribeResponseData.class,
+                each -> Errors.forCode(each.groups().getFirst().errorCode()));
+        var described = response.groups().getFirst();
+        var code = Errors.forCode(described.errorCode());
+        if (code == Errors.GROUP_ID_NOT_FOUND) return Optional.empty();
+        if (code != Errors.NONE) throw coordinator.refusal(code, Optional.ofNullable(described.errorMessage()));
+        var members = new ArrayList<Member>();
+        for (var member : described.members()) {
+            var partitions = new TreeMap<String, Set<Integer>>();
+            for (var topic : member.assignment().topicPartitions())
+                partitions.put(topic.topicName(), new TreeSet<>(topic.partitions()));
+            members.add(new Member(
+                    member.memberId(), member.clientId(), member.clientHost(), member.memberEpoch(), partitions));
+        }
+        return Optional.of(new GroupDescription(described.groupState(), CONSUMER, members));
+    }
+}

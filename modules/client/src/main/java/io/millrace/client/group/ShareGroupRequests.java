@@ -1,0 +1,167 @@
+package io.millrace.client.group;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.group.CoordinatorRequests.Committed;
+import io.millrace.client.group.GroupDescription.Member;
+import io.millrace.metadata.image.ClusterLevel;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopicCollection;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Requests for one share group to its coordinator. Share groups have no committed offsets, but an offset in each
+/// partition before which all messages are finished.
+public record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordinator) {
+
+    private static final int DESCRIBE = 1;
+
+    /// The first version with the lag.
+    private static final int DESCRIBE_OFFSETS = 1;
+
+    private static final int ALTER_OFFSETS = 0;
+    private static final int DELETE_OFFSETS = 0;
+
+    /// How far the group is in a partition.
+    ///
+    /// @param lag the number of messages that are not finished; empty if it is not known
+    public record Progress(Committed offset, Optional<Long> lag) {}
+
+    /// The group with its members; empty if there is no such share group.
+    public Optional<GroupDescription> describe() throws IOException, InterruptedException {
+        if (!kafka.image().level().includes(ClusterLevel.SHARE_GROUPS)) return Optional.empty();
+        var response = coordinator.send(
+                kafka,
+                ApiKeys.SHARE_GROUP_DESCRIBE,
+                DESCRIBE,
+                new ShareGroupDescribeRequestData().setGroupIds(List.of(coordinator.group())),
+                ShareGroupDescribeResponseData.class,
+                each -> Errors.forCode(each.groups().getFirst().errorCode()));
+        var described = response.groups().getFirst();
+        var code = Errors.forCode(described.errorCode());
+        if (code == Errors.GROUP_ID_NOT_FOUND) return Optional.empty();
+        if (code != Errors.NONE) throw coordinator.refusal(code, Optional.ofNullable(described.errorMessage()));
+        var members = new ArrayList<Member>();
+        for (var member : described.members()) {
+            var partitions = new TreeMap<String, Set<Integer>>();
+            for (var topic : member.assignment().topicPartitions())
+                partitions.put(topic.topicName(), new TreeSet<>(topic.partitions()));
+            members.add(new Member(
+                    member.memberId(), member.clientId(), member.clientHost(), member.memberEpoch(), partitions));
+        }
+        return Optional.of(new GroupDescription(described.groupState(), "share", members));
+    }
+
+    /// How far the group is, by topic and partition, where it has begun. Empty if there is no such share group.
+    public Map<String, Map<Integer, Progress>> progress() throws IOException, InterruptedException {
+        var progress = new TreeMap<String, Map<Integer, Progress>>();
+        if (!kafka.image().level().includes(ClusterLevel.SHARE_GROUPS)) return progress;
+        var wanted = new DescribeShareGroupOffsetsRequestGroup()
+                .setGroupId(coordinator.group())
+                .setTopics(null);
+        var response = coordinator.send(
+                kafka,
+                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                DESCRIBE_OFFSETS,
+                new DescribeShareGroupOffsetsRequestData().setGroups(List.of(wanted)),
+                DescribeShareGroupOffsetsResponseData.class,
+                each -> Errors.forCode(each.groups().getFirst().errorCode()));
+        var group = response.groups().getFirst();
+        if (group.errorCode() != Errors.NONE.code())
+            throw coordinator.refusal(Errors.forCode(group.errorCode()), Optional.ofNullable(group.errorMessage()));
+        for (var topic : group.topics()) {
+            var partitions = new TreeMap<Integer, Progress>();
+            for (var partition : topic.partitions()) {
+                if (partition.startOffset() < 0) continue;
+                var lag = Optional.of(partition.lag()).filter(known -> known >= 0);
+                partitions.put(
+                        partition.partitionIndex(), new Progress(new Committed(partition.startOffset(), ""), lag));
+            }
+            if (!partitions.isEmpty()) progress.put(topic.topicName(), partitions);
+        }
+        return progress;
+    }
+
+    /// The offsets of [#progress].
+    public static Map<String, Map<Integer, Committed>> offsets(Map<String, Map<Integer, Progress>> progress) {
+        var offsets = new TreeMap<String, Map<Integer, Committed>>();
+        progress.forEach((topic, partitions) -> {
+            var ofTopic = new TreeMap<Integer, Committed>();
+            partitions.forEach((partition, known) -> ofTopic.put(partition, known.offset()));
+            offsets.put(topic, ofTopic);
+        });
+        return offsets;
+    }
+
+    /// Sets the offsets in a topic. Returns the results by partition.
+    public Map<Integer, Errors> setOffsets(String topic, Map<Integer, Committed> offsets)
+            throws IOException, InterruptedException {
+        var requested = new AlterShareGroupOffsetsRequestTopic().setTopicName(topic);
+        offsets.forEach((partition, offset) -> requested
+                .partitions()
+                .add(new AlterShareGroupOffsetsRequestPartition()
+                        .setPartitionIndex(partition)
+                        .setStartOffset(offset.offset())));
+        var topics = new AlterShareGroupOffsetsRequestTopicCollection();
+        topics.add(requested);
+        var response = coordinator.send(
+                kafka,
+                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                ALTER_OFFSETS,
+                new AlterShareGroupOffsetsRequestData()
+                        .setGroupId(coordinator.group())
+                        .setTopics(topics),
+                AlterShareGroupOffsetsResponseData.class,
+                each -> Errors.forCode(each.errorCode()));
+        var results = new TreeMap<Integer, Errors>();
+        for (int partition : offsets.keySet()) results.put(partition, Errors.forCode(response.errorCode()));
+        for (var result : response.responses())
+            for (var partition : result.partitions())
+                results.put(partition.partitionIndex(), Errors.forCode(partition.errorCode()));
+        return results;
+    }
+
+    /// Deletes the offsets in all partitions of these topics.
+    public void deleteOffsets(Collection<String> topics) throws IOException, InterruptedException {
+        var response = coordinator.send(
+                kafka,
+                ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+                DELETE_OFFSETS,
+                new DeleteShareGroupOffsetsRequestData()
+                        .setGroupId(coordinator.group())
+                        .setTopics(topics.stream()
+                                .map(topic -> new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic))
+                                .toList()),
+                DeleteShareGroupOffsetsResponseData.class,
+                each -> Errors.forCode(each.errorCode()));
+        if (response.errorCode() != Errors.NONE.code())
+            throw coordinator.refusal(
+                    Errors.forCode(response.errorCode()), Optional.ofNullable(response.errorMessage()));
+        for (var topic : response.responses())
+            if (topic.errorCode() != Errors.NONE.code())
+                throw ClientException.refused(
+                        Errors.forCode(topic.errorCode()),
+                        Optional.ofNullable(topic.errorMessage()),
+                        "topic " + topic.topicName());
+    }
+}

@@ -1,0 +1,263 @@
+package io.millrace.client.produce;
+
+import io.millrace.client.Failure;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.produce.IdempotentProducers.Partition;
+import io.millrace.client.produce.IdempotentProducers.Producer;
+import io.millrace.client.topic.TopicMetadata;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.Topic;
+import io.millrace.wire.RefusedAfterAppendField;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/// Writes messages to one topic, for one request of a user. A key has the same partition as with Kafka's clients.
+///
+/// With acks=all, the batches are those of idempotent producers. If the leader of a partition changes, they are sent to
+/// the next one, which recognizes what it has.
+public final class TopicProducer {
+
+    /// With the names of topics.
+    private static final int PRODUCE = 12;
+
+    public static final short ACKS_ALL = -1;
+
+    private static final int TIMEOUT_MS = 30_000;
+    private static final Duration RETRY = Duration.ofMillis(50);
+
+    /// What became of one message.
+    public sealed interface Outcome {
+
+        /// @param offset    -1 with acks=0
+        /// @param timestamp as the topic has it
+        record Written(int partition, long offset, long timestamp) implements Outcome {}
+
+        record Failed(Failure failure) implements Outcome {}
+    }
+
+    private final KafkaSession kafka;
+    private final String topic;
+    private final short acks;
+    private final @Nullable IdempotencyKey idempotencyKey;
+    private final IdempotentProducers producers;
+    private final long deadlineNs =
+            System.nanoTime() + Duration.ofMillis(TIMEOUT_MS).toNanos();
+
+    /// By partition, until their messages have outcomes.
+    private final Map<Integer, MessageBatch> batches = new TreeMap<>();
+
+    /// One for each message of the request; null while there is none.
+    private final List<@Nullable Outcome> outcomes = new ArrayList<>();
+
+    /// @param idempotencyKey null if the client has sent none
+    /// @param producers      for requests without a key
+    public TopicProducer(
+            KafkaSession kafka,
+            String topic,
+            short acks,
+            @Nullable IdempotencyKey idempotencyKey,
+            IdempotentProducers producers) {
+        this.kafka = kafka;
+        this.topic = topic;
+        this.acks = acks;
+        this.idempotencyKey = idempotencyKey;
+        this.producers = producers;
+    }
+
+    /// Writes the messages, and returns their outcomes in the same order. Those of one partition are one batch. Call it
+    /// once.
+    ///
+    /// @param limit counts the batches with an idempotency key
+    public List<Outcome> write(List<NewMessage> messages, RecognizedBatches limit)
+            throws IOException, InterruptedException {
+        addBatches(messages, requireTopic());
+        if (idempotencyKey != null)
+            limit.add(batches.size(), kafka.image().nodes().size(), System.nanoTime());
+        // With acks=0 and acks=1, a leader can lose what it has confirmed: the next batch would be out of order.
+        if (acks == ACKS_ALL) for (var batch : batches.values()) batch.setProducer(producerOf(batch));
+        while (!batches.isEmpty()) {
+            writeOnce();
+            if (!batches.isEmpty()) Thread.sleep(RETRY);
+        }
+        var all = new ArrayList<Outcome>(outcomes.size());
+        for (var outcome : outcomes) all.add(Objects.requireNonNull(outcome));
+        return all;
+    }
+
+    private void addBatches(List<NewMessage> messages, Topic target) {
+        int partitions = target.partitions().size();
+        int withoutKey = idempotencyKey == null
+                ? ThreadLocalRandom.current().nextInt(partitions)
+                : idempotencyKey.partition(partitions);
+        for (int i = 0; i < messages.size(); i++) {
+            int partition = partitionOf(messages.get(i), partitions, withoutKey);
+            boolean exists = partition < partitions;
+            if (exists)
+                batches.computeIfAbsent(partition, _ -> new MessageBatch(new Partition(target.id(), partition)))
+                        .add(i, messages.get(i));
+            outcomes.add(exists ? null : new Outcome.Failed(new Failure.NoSuchPartition(topic, partitions)));
+        }
+    }
+
+    private static int partitionOf(NewMessage message, int partitions, int withoutKey) {
+        if (message.partition() != null) return message.partition();
+        var key = message.key();
+        return key == null ? withoutKey : Utils.toPositive(Utils.murmur2(Utils.toArray(key))) % partitions;
+    }
+
+    private Producer producerOf(MessageBatch batch) {
+        return idempotencyKey == null
+                ? producers.take(batch.partition())
+                : new Producer(idempotencyKey.producerId(), idempotencyKey.firstSequence(batch.messages()));
+    }
+
+    /// Sends what has no outcome yet to the leaders. What has to be sent again stays in `batches`.
+    private void writeOnce() throws InterruptedException {
+        var byLeader = new TreeMap<Integer, List<MessageBatch>>();
+        for (var batch : batches.values())
+            byLeader.computeIfAbsent(leaderOf(batch), _ -> new ArrayList<>()).add(batch);
+        for (var entry : byLeader.entrySet()) {
+            try {
+                var results = send(entry.getKey(), entry.getValue());
+                for (var batch : entry.getValue())
+                    onResult(batch, results.get(batch.partition().index()));
+            } catch (UnansweredException e) {
+                for (var batch : entry.getValue()) onUnanswered(batch, e);
+            }
+        }
+    }
+
+    private void onUnanswered(MessageBatch batch, UnansweredException failure) {
+        batch.setMayBeWritten();
+        if (batch.producer() != null && hasTime()) return;
+        var outcome = unanswered("the cluster did not answer: " + failure.getMessage());
+        for (int index : batch.indexes()) outcomes.set(index, outcome);
+        batches.remove(batch.partition().index());
+    }
+
+    /// @param result null with acks=0
+    private void onResult(MessageBatch batch, @Nullable PartitionProduceResponse result) {
+        if (result != null && mustRepeat(batch, result)) return;
+        for (int i = 0; i < batch.indexes().size(); i++)
+            outcomes.set(batch.indexes().get(i), outcome(batch, i, result));
+        batches.remove(batch.partition().index());
+        boolean isCommitted = result != null && result.errorCode() == Errors.NONE.code() && !batch.mayBeWritten();
+        var producer = batch.producer();
+        if (isCommitted && producer != null && idempotencyKey == null)
+            producers.release(batch.partition(), producer, batch.messages().size());
+    }
+
+    /// This node, if there is none.
+    private int leaderOf(MessageBatch batch) {
+        int leader = kafka.image()
+                .readableTopic(topic)
+                .flatMap(found -> found.partition(batch.partition().index()))
+                .map(PartitionState::leader)
+                .orElse(PartitionState.NO_LEADER);
+        return leader == PartitionState.NO_LEADER ? kafka.nodeId() : leader;
+    }
+
+    private boolean hasTime() {
+        return System.nanoTime() - deadlineNs < 0;
+    }
+
+    /// Whether a batch has to be sent again, because the leader has changed, or is not known yet.
+    private boolean mustRepeat(MessageBatch batch, PartitionProduceResponse result) {
+        boolean isAppended = RefusedAfterAppendField.isIn(result);
+        if (isAppended) batch.setMayBeWritten();
+        if (!hasTime() || kafka.image().readableTopic(topic).isEmpty()) return false;
+        boolean isRecognized = batch.producer() != null;
+        return switch (Errors.forCode(result.errorCode())) {
+            case NOT_LEADER_OR_FOLLOWER, LEADER_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION, NOT_ENOUGH_REPLICAS ->
+                isRecognized || !isAppended;
+            case NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT -> isRecognized;
+            // the disk has failed after the append: another replica becomes the leader, if there is one
+            case KAFKA_STORAGE_ERROR -> isRecognized && isAppended;
+            // the partition has lost earlier batches of this producer, perhaps of others too, and lacks this one
+            case OUT_OF_ORDER_SEQUENCE_NUMBER -> {
+                if (isRecognized && idempotencyKey == null) batch.setProducer(producers.replaceAll(batch.partition()));
+                yield isRecognized && idempotencyKey == null;
+            }
+            default -> false;
+        };
+    }
+
+    /// The results by partition; empty with acks=0.
+    private Map<Integer, PartitionProduceResponse> send(int leader, List<MessageBatch> toWrite)
+            throws UnansweredException, InterruptedException {
+        var data = new TopicProduceData().setName(topic);
+        for (var batch : toWrite)
+            data.partitionData()
+                    .add(new PartitionProduceData()
+                            .setIndex(batch.partition().index())
+                            .setRecords(batch.records()));
+        long remainingMs = Duration.ofNanos(deadlineNs - System.nanoTime()).toMillis();
+        var request = new ProduceRequestData()
+                .setAcks(acks)
+                .setTimeoutMs((int) Math.max(1, remainingMs))
+                .setTopicData(new TopicProduceDataCollection(List.of(data).iterator()));
+        // a client that exceeds its quota has to wait longer
+        var timeout = Duration.ofMillis(TIMEOUT_MS * 2L);
+        var response = kafka.send(leader, ApiKeys.PRODUCE, PRODUCE, request, ProduceResponseData.class, timeout);
+        var results = new HashMap<Integer, PartitionProduceResponse>();
+        if (acks != 0)
+            for (var each : response.responses())
+                for (var result : each.partitionResponses()) results.put(result.index(), result);
+        return results;
+    }
+
+    private Outcome.Failed unanswered(String detail) {
+        return new Outcome.Failed(new Failure.Unconfirmed(detail, idempotencyKey != null));
+    }
+
+    /// @param result null with acks=0
+    private Outcome outcome(MessageBatch batch, int message, @Nullable PartitionProduceResponse result) {
+        int partition = batch.partition().index();
+        long timestamp = batch.timestamp(message, result, idempotencyKey != null);
+        if (result == null) return new Outcome.Written(partition, -1, timestamp);
+        var code = Errors.forCode(result.errorCode());
+        if (code == Errors.NONE) return new Outcome.Written(partition, result.baseOffset() + message, timestamp);
+        if (code == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER && idempotencyKey != null)
+            return new Outcome.Failed(new Failure.KeyReused());
+        var reason = Optional.ofNullable(result.errorMessage());
+        return batch.mayBeWritten()
+                ? unanswered("partition %d of %s did not confirm the message: %s"
+                        .formatted(partition, topic, reason.orElse(code.message())))
+                : new Outcome.Failed(
+                        Failure.Refused.of(code, reason, "partition %d of %s".formatted(partition, topic)));
+    }
+
+    /// The topic; it is created if the cluster does that at the first use.
+    private Topic requireTopic() throws IOException, InterruptedException {
+        var known = kafka.image().readableTopic(topic);
+        while (known.isEmpty()) {
+            var code = Errors.forCode(TopicMetadata.find(kafka, topic, true).errorCode());
+            boolean isCreating = code == Errors.NONE || code == Errors.LEADER_NOT_AVAILABLE;
+            if (!isCreating || !hasTime())
+                throw TopicMetadata.refusal(
+                        kafka, isCreating ? Errors.LEADER_NOT_AVAILABLE : code, topic, "topic " + topic);
+            known = kafka.image().readableTopic(topic);
+            if (known.isEmpty()) Thread.sleep(RETRY);
+        }
+        return known.get();
+    }
+}

@@ -1,0 +1,71 @@
+package io.millrace.client.read;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.KafkaSession;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Reads partitions from given offsets, without a consumer group.
+public final class PartitionSource implements MessageSource {
+
+    /// For how long a request waits for new leaders, whatever its timeout is. They are usually elected in less than
+    /// a second.
+    private static final Duration MAX_ELECTION = Duration.ofSeconds(5);
+
+    private final KafkaSession kafka;
+    private final String topic;
+    private final NewRecords newRecords;
+    private final TopicReader reader;
+    private final Wakeup wakeup = new Wakeup();
+
+    /// @param positions the first offset to read, by partition
+    public PartitionSource(KafkaSession kafka, String topic, Map<Integer, Long> positions, NewRecords newRecords) {
+        this.kafka = kafka;
+        this.topic = topic;
+        this.newRecords = newRecords;
+        this.reader = new TopicReader(topic, false);
+        positions.forEach(reader::seek);
+    }
+
+    @Override
+    public List<StoredMessage> poll(int max, Duration timeout) throws IOException, InterruptedException {
+        long startNs = System.nanoTime();
+        long deadlineNs = startNs + timeout.toNanos();
+        long electionEndNs = startNs + MAX_ELECTION.toNanos();
+        while (true) {
+            var messages = reader.read(kafka, max);
+            if (!messages.isEmpty()) return messages;
+            boolean isComplete = reader.missing() == Errors.NONE;
+            long nowNs = System.nanoTime();
+            if (isComplete) electionEndNs = nowNs + MAX_ELECTION.toNanos();
+            long leftNs = deadlineNs - nowNs;
+            var left = Duration.ofNanos(isComplete ? leftNs : Math.max(leftNs, electionEndNs - nowNs));
+            if (!left.isPositive()) {
+                if (isComplete) return messages;
+                throw ClientException.refused(reader.missing(), Optional.empty(), "topic " + topic);
+            }
+            var pause = isComplete ? MAX_WAIT : RETRY;
+            newRecords.await(kafka, topic, reader.endOffsets(), wakeup, left.compareTo(pause) < 0 ? left : pause);
+        }
+    }
+
+    @Override
+    public Map<Integer, Long> nextOffsets() {
+        return reader.positions();
+    }
+
+    @Override
+    public String memberId() {
+        return "";
+    }
+
+    @Override
+    public void onLost() {} // the client names the offset again
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,227 @@
+package io.millrace.client.read;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionLeaders;
+import io.millrace.client.topic.TopicMetadata;
+import io.millrace.model.access.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads committed messages of one topic, and remembers up to where. One thread at a time may use it.
+public final class TopicReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TopicReader.class);
+
+    private static final int MIN_FETCH_BYTES = 64 << 10;
+    private static final int MAX_FETCH_BYTES = 4 << 20;
+
+    /// Messages are assumed to have about this size, so that few bytes are read in vain.
+    private static final long TYPICAL_MESSAGE_BYTES = 2 << 10;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /// The fetches of all readers at the same time: their responses take at most an eighth of the heap. Otherwise
+    /// one large message could exhaust it, when thousands of readers wait for it.
+    private static final Semaphore FETCHES =
+            new Semaphore(Math.clamp(Runtime.getRuntime().maxMemory() / 8 / MAX_FETCH_BYTES, 1, 1_000));
+
+    private final String topic;
+
+    private final boolean mayRestart;
+
+    /// The offset of the next message, by partition.
+    private final Map<Integer, Long> positions = new TreeMap<>();
+
+    /// The high watermarks, as far as they are known.
+    private final Map<Integer, Long> endOffsets = new TreeMap<>();
+
+    /// Why the last read has left out a partition; `NONE` if it has read all.
+    private Errors missing = Errors.NONE;
+
+    /// The partition that the next read begins with, so that none has to wait for the others forever.
+    private int firstPartition;
+
+    /// @param mayRestart whether to begin at the first message when the wanted offset is after the end, as in a topic
+    ///     that was deleted and created again. Otherwise that is an error.
+    public TopicReader(String topic, boolean mayRestart) {
+        this.topic = topic;
+        this.mayRestart = mayRestart;
+    }
+
+    /// Reads what there is now.
+    ///
+    /// @param max of messages; less are returned if they are large
+    public List<StoredMessage> read(KafkaSession kafka, int max) throws IOException, InterruptedException {
+        FETCHES.acquire();
+        var before = positions();
+        try {
+            return fetchAll(kafka, max);
+        } catch (IOException e) {
+            positions.putAll(before); // the caller does not get what was read before the failure
+            throw e;
+        } finally {
+            FETCHES.release();
+        }
+    }
+
+    private List<StoredMessage> fetchAll(KafkaSession kafka, int max) throws IOException, InterruptedException {
+        var messages = new ArrayList<StoredMessage>();
+        boolean hasAdvanced = true;
+        while (messages.isEmpty() && hasAdvanced) {
+            missing = Errors.NONE;
+            hasAdvanced = false;
+            var byLeader = PartitionLeaders.group(kafka, topic, partitionsInTurn());
+            if (byLeader.values().stream().mapToInt(List::size).sum() < positions.size()) {
+                if (kafka.image().readableTopic(topic).isEmpty())
+                    throw PartitionLeaders.missing(kafka, topic, "topic " + topic);
+                missing = Errors.LEADER_NOT_AVAILABLE;
+            }
+            for (var leader : byLeader.entrySet()) {
+                if (messages.size() >= max) break;
+                for (var data : fetch(kafka, leader.getKey(), leader.getValue(), max))
+                    hasAdvanced |= take(kafka, data, max, messages);
+            }
+        }
+        return messages;
+    }
+
+    private List<Integer> partitionsInTurn() {
+        var first = new ArrayList<Integer>();
+        var others = new ArrayList<Integer>();
+        for (int partition : positions.keySet()) (partition >= firstPartition ? first : others).add(partition);
+        first.addAll(others);
+        return first;
+    }
+
+    private List<PartitionData> fetch(KafkaSession kafka, int leader, List<Integer> partitions, int max)
+            throws InterruptedException {
+        int maxBytes = Math.clamp(max * TYPICAL_MESSAGE_BYTES, MIN_FETCH_BYTES, MAX_FETCH_BYTES);
+        var wanted = new FetchTopic().setTopic(topic);
+        for (int partition : partitions)
+            wanted.partitions()
+                    .add(new FetchPartition()
+                            .setPartition(partition)
+                            .setFetchOffset(positions.getOrDefault(partition, 0L))
+                            .setPartitionMaxBytes(maxBytes));
+        var request = new FetchRequestData()
+                .setMaxBytes(maxBytes)
+                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
+                .setTopics(List.of(wanted));
+        try {
+            var response =
+                    kafka.send(leader, ApiKeys.FETCH, NodeFetches.VERSION, request, FetchResponseData.class, TIMEOUT);
+            return response.responses().isEmpty()
+                    ? List.of()
+                    : response.responses().getFirst().partitions();
+        } catch (UnansweredException _) {
+            missing = Errors.REQUEST_TIMED_OUT; // the other leaders may answer
+            return List.of();
+        }
+    }
+
+    /// Takes over what a leader has sent. Returns whether the position has changed.
+    private boolean take(KafkaSession kafka, PartitionData data, int max, List<StoredMessage> messages)
+            throws IOException, InterruptedException {
+        int partition = data.partitionIndex();
+        long position = positions.getOrDefault(partition, 0L);
+        var code = Errors.forCode(data.errorCode());
+        if (code == Errors.OFFSET_OUT_OF_RANGE) {
+            positions.put(partition, validPosition(kafka, partition, position));
+            return true;
+        }
+        if (code != Errors.NONE) {
+            if (!OffsetLookup.isTemporary(code)) throw refusal(kafka, code, partition);
+            missing = code;
+            return false;
+        }
+        endOffsets.put(partition, data.highWatermark());
+        if (messages.size() >= max) return false;
+        var found = committedRecords(kafka, data, position, max - messages.size());
+        messages.addAll(found.messages());
+        positions.put(partition, found.nextOffset());
+        if (messages.size() >= max) firstPartition = partition + 1;
+        return found.nextOffset() != position;
+    }
+
+    private CommittedRecords committedRecords(KafkaSession kafka, PartitionData data, long position, int max)
+            throws ClientException, InterruptedException {
+        try {
+            return CommittedRecords.of(data, position, max);
+        } catch (CorruptRecordException e) {
+            LOG.warn(
+                    "what node {} has received of partition {} of {}, from offset {} on, is damaged",
+                    kafka.nodeId(),
+                    data.partitionIndex(),
+                    topic,
+                    position,
+                    e);
+            throw refusal(kafka, Errors.CORRUPT_MESSAGE, data.partitionIndex());
+        }
+    }
+
+    private ClientException refusal(KafkaSession kafka, Errors code, int partition) throws InterruptedException {
+        return TopicMetadata.refusal(
+                kafka, code, topic, "partition %d of %s".formatted(partition, topic), Operation.READ);
+    }
+
+    /// Where to continue when the partition does not have the wanted offset. Messages that were deleted are
+    /// skipped.
+    private long validPosition(KafkaSession kafka, int partition, long position)
+            throws IOException, InterruptedException {
+        var partitions = Set.of(partition);
+        long first = OffsetLookup.find(kafka, topic, partitions, OffsetLookup.EARLIEST)
+                .getOrDefault(partition, 0L);
+        if (position < first || mayRestart) return first;
+        long end =
+                OffsetLookup.find(kafka, topic, partitions, OffsetLookup.LATEST).getOrDefault(partition, 0L);
+        throw new ClientException(new Failure.OffsetAfterEnd(topic, partition, position, end));
+    }
+
+    /// The offsets of the next messages.
+    public Map<Integer, Long> positions() {
+        return new TreeMap<>(positions);
+    }
+
+    /// The high watermarks, as the last read has seen them.
+    public Map<Integer, Long> endOffsets() {
+        return endOffsets;
+    }
+
+    /// Why the last read has left out a partition; `NONE` if it has read all.
+    public Errors missing() {
+        return missing;
+    }
+
+    /// Continues at this offset.
+    public void seek(int partition, long offset) {
+        positions.put(partition, offset);
+        endOffsets.putIfAbsent(partition, 0L);
+    }
+
+    /// Reads this partition no longer.
+    public void remove(int partition) {
+        positions.remove(partition);
+        endOffsets.remove(partition);
+    }
+}

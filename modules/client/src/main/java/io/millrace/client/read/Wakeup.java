@@ -1,0 +1,21 @@
+package io.millrace.client.read;
+
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Lets one thread wait until another one wakes it. If nobody waits, the next wait ends at once.
+public final class Wakeup {
+
+    private final Semaphore calls = new Semaphore(0);
+
+    public void wake() {
+        if (calls.availablePermits() == 0) calls.release();
+    }
+
+    /// Waits until somebody calls [#wake], or for `timeout`.
+    public void await(Duration timeout) throws InterruptedException {
+        var _ = calls.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        calls.drainPermits();
+    }
+}

@@ -1,0 +1,60 @@
+package io.millrace.client.topic;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.KafkaSession;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.Topic;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Which nodes to ask for the partitions of a topic.
+public final class PartitionLeaders {
+
+    private PartitionLeaders() {}
+
+    /// The partitions by their leader, in the given order. Those without a leader are left out.
+    public static Map<Integer, List<Integer>> group(KafkaSession kafka, String topic, Collection<Integer> partitions) {
+        var byLeader = new TreeMap<Integer, List<Integer>>();
+        var found = kafka.image().readableTopic(topic);
+        for (int partition : partitions) {
+            int leader = found.flatMap(one -> one.partition(partition))
+                    .map(PartitionState::leader)
+                    .orElse(PartitionState.NO_LEADER);
+            if (leader != PartitionState.NO_LEADER)
+                byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(partition);
+        }
+        return byLeader;
+    }
+
+    /// The topic.
+    ///
+    /// @throws ClientException when there is none, or the client may not know of it
+    public static Topic require(KafkaSession kafka, String topic) throws IOException, InterruptedException {
+        var found = kafka.image().readableTopic(topic);
+        if (found.isPresent()) return found.get();
+        throw missing(kafka, topic, "topic " + topic);
+    }
+
+    /// @throws ClientException when the topic has no such partition, or the client may not know of the topic
+    public static void requirePartition(KafkaSession kafka, Topic topic, int partition)
+            throws IOException, InterruptedException {
+        if (topic.partition(partition).isPresent()) return;
+        TopicMetadata.require(kafka, topic.name());
+        throw new ClientException(
+                new Failure.NoSuchPartition(topic.name(), topic.partitions().size()));
+    }
+
+    /// Why the client cannot use what the metadata does not have. A client without rights is not told that.
+    public static ClientException missing(KafkaSession kafka, String topic, String what)
+            throws IOException, InterruptedException {
+        var code = Errors.forCode(TopicMetadata.find(kafka, topic, false).errorCode());
+        return TopicMetadata.refusal(
+                kafka, code == Errors.NONE ? Errors.UNKNOWN_TOPIC_OR_PARTITION : code, topic, what);
+    }
+}

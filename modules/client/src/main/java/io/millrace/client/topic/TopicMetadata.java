@@ -1,0 +1,89 @@
+package io.millrace.client.topic;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.KafkaSession;
+import io.millrace.model.access.MissingRight;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Asks for topics with their partitions. A response has only what the client may know.
+public final class TopicMetadata {
+
+    private static final int METADATA = 12;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private TopicMetadata() {}
+
+    /// All topics that the client may describe, by name.
+    public static List<MetadataResponseTopic> all(KafkaSession kafka) throws IOException, InterruptedException {
+        return ask(kafka, new MetadataRequestData().setTopics(null)).stream()
+                .sorted(Comparator.comparing(MetadataResponseTopic::name))
+                .toList();
+    }
+
+    /// The topic, or the reason why there is none in its error code.
+    ///
+    /// @param mayCreate whether the cluster may create the topic, if it does that at the first use
+    public static MetadataResponseTopic find(KafkaSession kafka, String topic, boolean mayCreate)
+            throws IOException, InterruptedException {
+        var request = new MetadataRequestData()
+                .setAllowAutoTopicCreation(mayCreate)
+                .setTopics(List.of(new MetadataRequestTopic().setName(topic)));
+        return ask(kafka, request).getFirst();
+    }
+
+    /// The topic.
+    ///
+    /// @throws ClientException when there is none, or the client may not know of it
+    public static MetadataResponseTopic require(KafkaSession kafka, String topic)
+            throws IOException, InterruptedException {
+        var found = find(kafka, topic, false);
+        var code = Errors.forCode(found.errorCode());
+        if (code == Errors.NONE) return found;
+        throw refusal(kafka, code, topic, "topic " + topic);
+    }
+
+    /// @param what the client has asked for
+    public static ClientException refusal(KafkaSession kafka, Errors code, String topic, String what)
+            throws InterruptedException {
+        return refusal(kafka, code, topic, what, Operation.DESCRIBE);
+    }
+
+    /// @param needed the right that the client lacks if that is the problem: most responses do not say it
+    public static ClientException refusal(KafkaSession kafka, Errors code, String topic, String what, Operation needed)
+            throws InterruptedException {
+        var missingRight = code == Errors.TOPIC_AUTHORIZATION_FAILED
+                ? Optional.of(new MissingRight(kafka.user(), needed, ResourceType.TOPIC, topic).message())
+                : Optional.<String>empty();
+        return ClientException.refused(code, missingRight, what);
+    }
+
+    private static List<MetadataResponseTopic> ask(KafkaSession kafka, MetadataRequestData request)
+            throws IOException, InterruptedException {
+        var response =
+                kafka.send(kafka.nodeId(), ApiKeys.METADATA, METADATA, request, MetadataResponseData.class, TIMEOUT);
+        return List.copyOf(response.topics());
+    }
+
+    public static boolean isUnderReplicated(MetadataResponsePartition partition) {
+        return partition.isrNodes().size() < partition.replicaNodes().size();
+    }
+
+    public static long count(
+            List<MetadataResponsePartition> partitions, Predicate<MetadataResponsePartition> condition) {
+        return partitions.stream().filter(condition).count();
+    }
+}

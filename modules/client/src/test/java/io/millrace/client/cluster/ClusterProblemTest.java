@@ -1,0 +1,150 @@
+package io.millrace.client.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.millrace.client.cluster.ClusterProblem.Kind;
+import io.millrace.client.cluster.ClusterState.Quorum;
+import io.millrace.client.cluster.NodeStatus.State;
+import io.millrace.config.ServerSettings;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.model.LogDirStatus;
+import io.millrace.wire.LogDirStatusField;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.junit.jupiter.api.Test;
+
+class ClusterProblemTest {
+
+    private static final Optional<Quorum> QUORUM = Optional.of(new Quorum(Optional.of(1), List.of(1)));
+
+    private static NodeStatus node(int id, State state, List<DescribeLogDirsResult> disks) {
+        return new NodeStatus(new DescribeClusterBroker().setBrokerId(id), state, disks, Map.of());
+    }
+
+    /// @param partitions `LEADER REPLICAS ISR`, each with a digit per node
+    private static MetadataResponseTopic topic(String... partitions) {
+        var topic = new MetadataResponseTopic().setName("orders").setPartitions(new ArrayList<>());
+        for (var text : partitions) {
+            var parts = text.split(" ", -1);
+            topic.partitions()
+                    .add(new MetadataResponsePartition()
+                            .setPartitionIndex(topic.partitions().size())
+                            .setLeaderId(parts[0].equals("-") ? -1 : Integer.parseInt(parts[0]))
+                            .setReplicaNodes(ids(parts[1]))
+                            .setIsrNodes(ids(parts[2])));
+        }
+        return topic;
+    }
+
+    private static List<Integer> ids(String digits) {
+        return digits.chars().map(digit -> digit - '0').boxed().toList();
+    }
+
+    private static List<ClusterProblem> find(List<NodeStatus> nodes, MetadataResponseTopic topic) {
+        return ClusterProblem.find(new ClusterState(nodes, List.of(topic), QUORUM), ClusterLevel.NEWEST);
+    }
+
+    @Test
+    void aHealthyClusterHasNone() {
+        assertEquals(List.of(), find(List.of(node(1, State.UP, List.of())), topic("1 12 12")));
+    }
+
+    @Test
+    void partitionsNameTheNodesThatTheyWaitFor() {
+        var problems = find(List.of(), topic("- 12 2", "- 13 ", "1 12 12", "1 123 1", "1 12 1", "1 12 1", "1 12 1"));
+        assertEquals(2, problems.size());
+        assertEquals(Kind.OFFLINE_PARTITIONS, problems.getFirst().kind());
+        assertEquals(
+                "start the nodes that have their messages: 1, 2, 3; if these are lost for good:"
+                        + " millrace topic recover-partition orders 0",
+                problems.getFirst().next());
+        assertEquals(
+                "partitions with replicas that are not in sync: orders-3, orders-4, orders-5 and 1 more",
+                problems.getLast().detail());
+        assertEquals(
+                "nodes copy what they lack by themselves once they are up: 2, 3",
+                problems.getLast().next());
+    }
+
+    @Test
+    void aNodeComesBetweenThePartitionsThatCannotBeUsedAndTheOthers() {
+        var problems = find(List.of(node(2, State.FENCED, List.of())), topic("1 12 1", "- 2 2"));
+        assertEquals(
+                List.of(Kind.OFFLINE_PARTITIONS, Kind.NODE, Kind.UNDER_REPLICATED_PARTITIONS),
+                problems.stream().map(ClusterProblem::kind).toList());
+    }
+
+    @Test
+    void aFencedNodeWithAFailedDiskNamesTheDisk() {
+        var disk = new DescribeLogDirsResult();
+        LogDirStatusField.write(
+                new LogDirStatus(LogDirStatus.State.FAILED, "the disk of /data has failed"), disk, (short) 4);
+        var problems = find(List.of(node(1, State.FENCED, List.of(disk)), node(2, State.FENCED, List.of())), topic());
+        assertEquals(
+                List.of(Kind.DISK, Kind.NODE),
+                problems.stream().map(ClusterProblem::kind).toList());
+        assertEquals("node 1: the disk of /data has failed", problems.getFirst().detail());
+    }
+
+    @Test
+    void aRunningNodeWithoutTheDirectoryOfAPartitionNeedsItsDisk() {
+        for (var state : List.of(LogDirStatus.State.WRITABLE, LogDirStatus.State.FAILED)) {
+            var disk = new DescribeLogDirsResult();
+            LogDirStatusField.write(new LogDirStatus(state, "/disk2 was found empty"), disk, (short) 4);
+            var nodes = List.of(node(1, State.UP, List.of(disk)), node(2, State.FENCED, List.of()));
+            var problems = find(nodes, topic("- 1 ", "- 12 2"));
+            assertEquals(
+                    "mount or repair the disks of nodes that run without the log directory of these partitions, then"
+                            + " restart them: 1; start the nodes that have their messages: 2; if these are lost for"
+                            + " good: millrace topic recover-partition orders 0",
+                    problems.getFirst().next());
+            assertEquals(
+                    "mount or repair the disk, then restart the node",
+                    problems.get(1).next());
+        }
+    }
+
+    @Test
+    void aDiskThatFillsUpIsNamedBeforeItIsFull() {
+        var disk = new DescribeLogDirsResult().setLogDir("/data").setTotalBytes(1_000);
+        assertEquals(List.of(), find(List.of(node(1, State.UP, List.of(disk.setUsableBytes(100)))), topic()));
+        var problems = find(List.of(node(1, State.UP, List.of(disk.setUsableBytes(99)))), topic());
+        assertEquals(
+                "node 1: the disk of /data is 91 % full", problems.getFirst().detail());
+    }
+
+    @Test
+    void aDrainedNodeNamesTheCommandThatEndsIt() {
+        var problems = find(List.of(node(2, State.DRAINED, List.of())), topic());
+        assertEquals(Kind.DRAINED_NODE, problems.getFirst().kind());
+        assertEquals(
+                "after its maintenance: millrace node drain 2 --undo",
+                problems.getFirst().next());
+        var emptied = new NodeStatus(
+                new DescribeClusterBroker().setBrokerId(2),
+                State.DRAINED,
+                List.of(),
+                Map.of(ServerSettings.REPLICAS_MOVE_TO.name(), "any"));
+        assertEquals(List.of(), find(List.of(emptied), topic()), "it will be removed");
+    }
+
+    @Test
+    void aClientThatMayNotSeeTheQuorumIsNotToldThatItHasNoLeader() {
+        var hidden = new ClusterState(List.of(), List.of(), Optional.empty());
+        assertEquals(List.of(), ClusterProblem.find(hidden, ClusterLevel.NEWEST));
+        var withoutLeader = new Quorum(Optional.empty(), List.of());
+        var seen = new ClusterState(List.of(), List.of(), Optional.of(withoutLeader));
+        assertEquals(
+                Kind.NO_CONTROLLER,
+                ClusterProblem.find(seen, ClusterLevel.NEWEST).getFirst().kind());
+        assertEquals(
+                Kind.UNFINISHED_UPGRADE,
+                ClusterProblem.find(hidden, ClusterLevel.INITIAL).getFirst().kind());
+    }
+}

@@ -1,0 +1,5 @@
+/// Tests of `client.group`.
+@NullMarked
+package io.millrace.client.group;
+
+import org.jspecify.annotations.NullMarked;

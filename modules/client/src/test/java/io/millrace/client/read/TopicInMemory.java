@@ -1,0 +1,152 @@
+package io.millrace.client.read;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.client.TestSession;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
+import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
+import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
+import io.millrace.metadata.image.MetadataRecord.TopicCreated;
+import io.millrace.metadata.image.PartitionState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+
+/// The topic `orders`, whose messages never change. Partition N is led by node N.
+public final class TopicInMemory extends TestSession {
+
+    public static final String NAME = "orders";
+    private static final Uuid ID = new Uuid(1, 1);
+
+    private final Map<Integer, List<SimpleRecord>> partitions = new TreeMap<>();
+    private Errors error = Errors.NONE;
+    private final Set<Integer> silentNodes = new HashSet<>();
+    private final Set<Integer> corruptPartitions = new HashSet<>();
+    private int lostResponses;
+
+    public TopicInMemory() {
+        super(0, "User:alice", new ClusterCreated("cluster"), new TopicCreated(ID, NAME));
+    }
+
+    /// Adds a partition with these messages. The timestamp of each is its offset.
+    public TopicInMemory with(String... values) {
+        int partition = partitions.size();
+        var records = new ArrayList<SimpleRecord>();
+        for (var value : values) records.add(new SimpleRecord(records.size(), null, value.getBytes(UTF_8)));
+        partitions.put(partition, records);
+        change(new PartitionCreated(ID, partition, PartitionState.ofReplicas(List.of(partition))));
+        return this;
+    }
+
+    /// All replicas of the partition have failed.
+    public TopicInMemory withoutLeader(int partition) {
+        var nodes = List.of(partition);
+        change(new PartitionChanged(
+                ID, partition, new PartitionState(nodes, nodes, List.of(), PartitionState.NO_LEADER, 1, 1)));
+        return this;
+    }
+
+    /// The node no longer responds, but the controller has not noticed that yet.
+    public TopicInMemory withSilentNode(int node) {
+        silentNodes.add(node);
+        return this;
+    }
+
+    /// The next requests get no response, as while a leader has failed.
+    public TopicInMemory withLostResponses(int count) {
+        lostResponses = count;
+        return this;
+    }
+
+    /// The messages of the partition are damaged.
+    public TopicInMemory withCorruptPartition(int partition) {
+        corruptPartitions.add(partition);
+        return this;
+    }
+
+    /// The client may not read the topic.
+    public TopicInMemory withoutRight() {
+        error = Errors.TOPIC_AUTHORIZATION_FAILED;
+        return this;
+    }
+
+    @Override
+    public <R extends ApiMessage> R send(
+            int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout)
+            throws UnansweredException {
+        if (silentNodes.contains(node) || lostResponses-- > 0) throw new UnansweredException("no connection");
+        return response.cast(
+                switch (request) {
+                    case FetchRequestData fetch -> fetch(fetch);
+                    case ListOffsetsRequestData lookup -> offsets(lookup);
+                    case MetadataRequestData _ -> metadata();
+                    default -> throw new IllegalArgumentException(api.toString());
+                });
+    }
+
+    private MetadataResponseData metadata() {
+        var topic = new MetadataResponseTopic().setName(NAME).setErrorCode(error.code());
+        var topics = new MetadataResponseTopicCollection(List.of(topic).iterator());
+        return new MetadataResponseData().setTopics(topics);
+    }
+
+    private FetchResponseData fetch(FetchRequestData request) {
+        var found = new ArrayList<PartitionData>();
+        for (var wanted : request.topics().getFirst().partitions()) {
+            var all = partitions.getOrDefault(wanted.partition(), List.of());
+            var next = all.subList((int) wanted.fetchOffset(), all.size()).toArray(new SimpleRecord[0]);
+            found.add(new PartitionData()
+                    .setPartitionIndex(wanted.partition())
+                    .setErrorCode(
+                            (corruptPartitions.contains(wanted.partition()) ? Errors.CORRUPT_MESSAGE : Errors.NONE)
+                                    .code())
+                    .setHighWatermark(all.size())
+                    .setRecords(
+                            next.length == 0
+                                    ? MemoryRecords.EMPTY
+                                    : MemoryRecords.withRecords(wanted.fetchOffset(), Compression.NONE, next)));
+        }
+        return new FetchResponseData()
+                .setResponses(
+                        List.of(new FetchableTopicResponse().setTopic(NAME).setPartitions(found)));
+    }
+
+    private ListOffsetsResponseData offsets(ListOffsetsRequestData request) {
+        var found = new ArrayList<ListOffsetsPartitionResponse>();
+        for (var wanted : request.topics().getFirst().partitions()) {
+            int end =
+                    partitions.getOrDefault(wanted.partitionIndex(), List.of()).size();
+            found.add(new ListOffsetsPartitionResponse()
+                    .setPartitionIndex(wanted.partitionIndex())
+                    .setErrorCode(error.code())
+                    .setOffset(wanted.timestamp() == OffsetLookup.EARLIEST ? 0 : end));
+        }
+        return new ListOffsetsResponseData()
+                .setTopics(List.of(new ListOffsetsTopicResponse().setName(NAME).setPartitions(found)));
+    }
+}
