@@ -1,6 +1,6 @@
 package io.millrace.http;
 
-import io.millrace.http.rest.SampledMetrics;
+import io.millrace.http.rest.metrics.SampledMetrics;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;

@@ -1,9 +1,9 @@
 package io.millrace.http;
 
 import com.sun.net.httpserver.HttpExchange;
-import io.millrace.http.rest.BrowserRequests;
 import io.millrace.http.rest.RestApi;
-import io.millrace.http.rest.RouteTable;
+import io.millrace.http.rest.route.RouteTable;
+import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.http.schemas.SchemaApi;
 import io.millrace.http.server.HttpListener;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.millrace.http;
 
-import io.millrace.http.rest.SampledMetrics;
+import io.millrace.http.rest.metrics.SampledMetrics;
 import io.millrace.model.metrics.Metrics;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;

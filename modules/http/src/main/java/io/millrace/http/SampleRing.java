@@ -1,6 +1,6 @@
 package io.millrace.http;
 
-import io.millrace.http.rest.SampledMetrics.Sample;
+import io.millrace.http.rest.metrics.SampledMetrics.Sample;
 import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;

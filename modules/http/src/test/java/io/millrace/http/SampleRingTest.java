@@ -3,7 +3,7 @@ package io.millrace.http;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.http.rest.SampledMetrics.Sample;
+import io.millrace.http.rest.metrics.SampledMetrics.Sample;
 import java.nio.FloatBuffer;
 import java.util.ArrayList;
 import java.util.List;

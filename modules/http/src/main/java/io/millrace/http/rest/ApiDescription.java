@@ -1,5 +1,7 @@
 package io.millrace.http.rest;
 
+import io.millrace.http.rest.route.RestRequest;
+import io.millrace.http.rest.route.RestResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

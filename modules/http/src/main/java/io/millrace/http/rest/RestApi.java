@@ -7,7 +7,34 @@ import io.millrace.client.UnansweredException;
 import io.millrace.client.group.MemberKey;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.NodeFetches;
-import io.millrace.http.rest.KafkaSessions.Credentials;
+import io.millrace.http.rest.cluster.ClusterChangeRoutes;
+import io.millrace.http.rest.cluster.ClusterRoutes;
+import io.millrace.http.rest.cluster.QuorumRoute;
+import io.millrace.http.rest.deadletter.DeadLetterRoutes;
+import io.millrace.http.rest.deadletter.RedriveRoute;
+import io.millrace.http.rest.group.GroupMembers;
+import io.millrace.http.rest.group.GroupOffsetRoutes;
+import io.millrace.http.rest.group.GroupRoutes;
+import io.millrace.http.rest.group.OffsetReset;
+import io.millrace.http.rest.group.OtherNodes;
+import io.millrace.http.rest.message.ProduceRoute;
+import io.millrace.http.rest.message.ReadRoute;
+import io.millrace.http.rest.message.RecordDecoder;
+import io.millrace.http.rest.message.SearchRoute;
+import io.millrace.http.rest.metrics.MetricsRoutes;
+import io.millrace.http.rest.metrics.MetricsSources;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RequestBodies;
+import io.millrace.http.rest.route.RestRequest;
+import io.millrace.http.rest.route.RestResponse;
+import io.millrace.http.rest.route.RouteTable;
+import io.millrace.http.rest.security.AclRoutes;
+import io.millrace.http.rest.security.BrowserRequests;
+import io.millrace.http.rest.security.KafkaSessions;
+import io.millrace.http.rest.security.KafkaSessions.Credentials;
+import io.millrace.http.rest.security.UserRoutes;
+import io.millrace.http.rest.topic.TopicChangeRoutes;
+import io.millrace.http.rest.topic.TopicRoutes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,7 +44,7 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The REST API of a node: finds the [Route] of a request, and sends its response. Each request has a virtual
+/// The REST API of a node: finds the `Route` of a request, and sends its response. Each request has a virtual
 /// thread, so routes may block.
 public final class RestApi implements HttpHandler {
 
@@ -123,7 +150,7 @@ public final class RestApi implements HttpHandler {
 
     /// What this node has measured, for another node. Takes no longer than a few milliseconds.
     ///
-    /// @param request as the other node has sent it with [NodeMetrics#read]
+    /// @param request as the other node has sent it with `NodeMetrics.read`
     public ByteBuffer readMetrics(ByteBuffer request) {
         return metrics.read(request);
     }

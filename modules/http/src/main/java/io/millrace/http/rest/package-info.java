@@ -1,26 +1,15 @@
 /// # http.rest: the REST API below `/api/v1`
 ///
-/// Translates HTTP requests into Kafka requests. Each client has a `KafkaSession` with its own rights and quotas,
-/// and the cluster answers as it would answer any Kafka client.
+/// Translates HTTP requests into calls of the module `client`. Each HTTP client has a `KafkaSession` with its own
+/// rights and quotas, and the cluster answers as it would answer any Kafka client. Each request has a virtual
+/// thread.
 ///
-/// - Requests and responses: [RestApi], [RouteTable], [Route], [RestRequest], [RestResponse], [Problem]
-/// - Their description: `openapi.json`, [ApiDescription]
-/// - JSON: [RequestJson], [JsonOutput], [JsonText]
-/// - Messages: [ProduceRoute], `NewMessage`, [MessageParser], `TopicProducer`, `MessageBatch`,
-///   `IdempotentProducers`
-/// - Reading: [ReadRoute], `MessageSource`, `TopicReader`, `NewRecords`, [MessageWriter], [EventStream]
-/// - Searching: [SearchRoute], [MessageSearch], [MessageFilter], [RecordDecoder]
-/// - Consumer groups: [GroupMembers], `GroupMember`, `Membership`, [GroupRoutes], [GroupOffsetRoutes],
-///   [OffsetReset], `CoordinatorRequests`, `ShareGroupRequests`
-/// - Dead letters: [DeadLetterRoutes], [RedriveRoute], [DeadLetterScan], `TransactionalProducer`
-/// - Topics: [TopicRoutes], [TopicChangeRoutes], `TopicMetadata`, `Setting`, `PartitionSizes`
-/// - Nodes: [ClusterRoutes], [ClusterChangeRoutes], `ClusterState`, `NodeStatus`, `ClusterProblem`, [QuorumRoute]
-/// - Measurements of the nodes: [MetricsRoutes], [SampledMetrics], [NodeMetrics]
-/// - Users: [UserRoutes], [AclRoutes]
-/// - Browsers: [BrowserRequests]
-/// - Access to the cluster: [KafkaSessions], `KafkaSession`, `NodeFetches`
+/// Read [RestApi] first: it lists all routes. `openapi.json` describes them ([ApiDescription]).
 ///
-/// Read [RestApi] first.
+/// - `route`: requests, responses and problems
+/// - `message`: writing, reading and searching messages
+/// - `topic`, `group`, `deadletter`, `cluster`, `metrics`: the routes for each subject
+/// - `security`: logins, the guard against pages of other sites, users and ACLs
 @NullMarked
 package io.millrace.http.rest;
 

@@ -1,7 +1,7 @@
 package io.millrace.http.schemas;
 
 import io.millrace.client.KafkaSession;
-import io.millrace.http.rest.RecordDecoder;
+import io.millrace.http.rest.message.RecordDecoder;
 import io.millrace.model.access.AccessRules;
 import io.millrace.registry.SchemaRegistry;
 import io.millrace.registry.json.Json;

@@ -2,6 +2,8 @@ package io.millrace.http.rest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.http.rest.metrics.MetricsSources;
+import io.millrace.http.rest.metrics.SampledMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

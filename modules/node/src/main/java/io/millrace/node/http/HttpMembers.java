@@ -1,7 +1,7 @@
 package io.millrace.node.http;
 
-import io.millrace.http.rest.OtherNodes;
 import io.millrace.http.rest.RestApi;
+import io.millrace.http.rest.group.OtherNodes;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.node.cluster.ClusterPeers;

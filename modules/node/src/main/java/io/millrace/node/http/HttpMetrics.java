@@ -1,7 +1,7 @@
 package io.millrace.node.http;
 
-import io.millrace.http.rest.NodeMetrics;
 import io.millrace.http.rest.RestApi;
+import io.millrace.http.rest.metrics.NodeMetrics;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.node.cluster.ClusterPeers;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.broker.InProcessConnection;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
-import io.millrace.http.rest.Problem;
+import io.millrace.http.rest.route.Problem;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.node.cluster.ResponseWait;

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.client.KafkaSession;
-import io.millrace.http.rest.KafkaSessions.Credentials;
-import io.millrace.http.rest.Problem;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.security.KafkaSessions.Credentials;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;

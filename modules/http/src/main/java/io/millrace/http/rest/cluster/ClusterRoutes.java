@@ -1,0 +1,109 @@
+package io.millrace.http.rest.cluster;
+
+import io.millrace.client.cluster.ClusterProblem;
+import io.millrace.client.cluster.ClusterState;
+import io.millrace.client.cluster.ClusterState.Quorum;
+import io.millrace.client.cluster.NodeStatus;
+import io.millrace.client.topic.TopicMetadata;
+import io.millrace.http.rest.route.JsonOutput;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RestRequest;
+import io.millrace.http.rest.route.RestResponse;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.wire.LogDirStatusField;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.jspecify.annotations.Nullable;
+
+/// `GET /api/v1/nodes` and `GET /api/v1/cluster`: the nodes, and what is wrong with the cluster.
+public final class ClusterRoutes {
+
+    private ClusterRoutes() {}
+
+    public static RestResponse nodes(RestRequest request) throws Problem, IOException, InterruptedException {
+        var kafka = request.kafka();
+        var nodes = NodeStatus.all(kafka);
+        var partitions = ClusterState.partitionsOf(TopicMetadata.all(kafka));
+        return RestResponse.json(200, out -> {
+            out.startObject().startArray("nodes");
+            for (var node : nodes) write(node, partitions, out);
+            out.endArray().endObject();
+        });
+    }
+
+    private static void write(NodeStatus node, List<MetadataResponsePartition> partitions, JsonOutput out) {
+        int id = node.id();
+        out.startObject()
+                .field("id", id)
+                .field("host", node.node().host())
+                .field("port", node.node().port())
+                .field("rack", node.node().rack())
+                .field("state", node.state().format());
+        node.isCordoned()
+                .ifPresentOrElse(isCordoned -> out.field("cordoned", isCordoned), () -> out.nullField("cordoned"));
+        out.field("moves_to", emptyToNull(node.movesTo()))
+                .field("leaders", TopicMetadata.count(partitions, partition -> partition.leaderId() == id))
+                .field(
+                        "replicas",
+                        TopicMetadata.count(
+                                partitions,
+                                partition -> partition.replicaNodes().contains(id)))
+                .startArray("disks");
+        for (var disk : node.disks()) write(disk, out);
+        out.endArray().endObject();
+    }
+
+    private static void write(DescribeLogDirsResult disk, JsonOutput out) {
+        var status = LogDirStatusField.read(disk);
+        out.startObject()
+                .field("path", disk.logDir())
+                .field("state", status.state().name().toLowerCase(Locale.ROOT))
+                .field("problem", emptyToNull(status.reason()))
+                .optionalField("total_bytes", known(disk.totalBytes()))
+                .optionalField("usable_bytes", known(disk.usableBytes()))
+                .endObject();
+    }
+
+    private static Optional<Long> known(long bytes) {
+        return Optional.of(bytes).filter(value -> value >= 0);
+    }
+
+    private static @Nullable String emptyToNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    public static RestResponse cluster(RestRequest request) throws Problem, IOException, InterruptedException {
+        var kafka = request.kafka();
+        var cluster = ClusterState.of(kafka);
+        var level = kafka.image().level();
+        var problems = ClusterProblem.find(cluster, level);
+        var partitions = cluster.partitions();
+        return RestResponse.json(200, out -> {
+            out.startObject()
+                    .field("cluster_id", kafka.image().clusterId())
+                    .optionalField("controller", cluster.quorum().flatMap(Quorum::leader))
+                    .field("voters", cluster.quorum().map(Quorum::voters).orElse(List.of()))
+                    .field("feature_level", level.number())
+                    .field("supported_feature_level", ClusterLevel.NEWEST.number())
+                    .field("nodes", cluster.nodes().size())
+                    .field("topics", cluster.topics().size())
+                    .field("partitions", partitions.size())
+                    .field("offline_partitions", TopicMetadata.count(partitions, partition -> partition.leaderId() < 0))
+                    .field(
+                            "under_replicated_partitions",
+                            TopicMetadata.count(partitions, TopicMetadata::isUnderReplicated))
+                    .startArray("problems");
+            for (var problem : problems)
+                out.startObject()
+                        .field("kind", problem.kind().format())
+                        .field("detail", problem.detail())
+                        .field("next", problem.next())
+                        .endObject();
+            out.endArray().endObject();
+        });
+    }
+}

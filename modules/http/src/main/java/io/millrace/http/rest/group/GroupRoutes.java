@@ -1,0 +1,103 @@
+package io.millrace.http.rest.group;
+
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.group.GroupDescription;
+import io.millrace.client.group.GroupDescription.Member;
+import io.millrace.http.rest.route.JsonOutput;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RestRequest;
+import io.millrace.http.rest.route.RestResponse;
+import io.millrace.metadata.image.Node;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// `GET /api/v1/consumer-groups` and `GET /api/v1/consumer-groups/{group}`: the groups and their members.
+public final class GroupRoutes {
+
+    private static final int LIST_GROUPS = 5;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private GroupRoutes() {}
+
+    public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
+        var kafka = request.kafka();
+        var groups = new TreeMap<String, ListedGroup>();
+        for (var node : kafka.image().nodes()) {
+            if (!node.isActive()) continue; // others coordinate its groups
+            for (var group : listOf(kafka, node)) groups.put(group.groupId(), group);
+        }
+        return RestResponse.json(200, out -> {
+            out.startObject().startArray("groups");
+            for (var group : groups.values())
+                out.startObject()
+                        .field("group_id", group.groupId())
+                        .field("state", group.groupState())
+                        .field("type", group.groupType())
+                        .endObject();
+            out.endArray().endObject();
+        });
+    }
+
+    /// The groups that a node coordinates; none if it has failed, since others coordinate them then.
+    private static List<ListedGroup> listOf(KafkaSession kafka, Node node)
+            throws Problem, IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+        while (kafka.image().node(node.id()).filter(Node::isActive).isPresent()) {
+            boolean isLate = System.nanoTime() - deadlineNs >= 0;
+            try {
+                var response = kafka.send(
+                        node.id(),
+                        ApiKeys.LIST_GROUPS,
+                        LIST_GROUPS,
+                        new ListGroupsRequestData(),
+                        ListGroupsResponseData.class,
+                        TIMEOUT);
+                var code = Errors.forCode(response.errorCode());
+                if (code == Errors.NONE) return response.groups();
+                if (code != Errors.COORDINATOR_LOAD_IN_PROGRESS || isLate)
+                    throw Problem.of(code, Optional.empty(), "the groups of node " + node.id());
+            } catch (UnansweredException e) {
+                if (isLate) throw e;
+            }
+            Thread.sleep(Duration.ofMillis(50));
+        }
+        return List.of();
+    }
+
+    public static RestResponse describe(RestRequest request) throws Problem, IOException, InterruptedException {
+        var group = request.parameter("group");
+        var description = GroupDescription.of(request.kafka(), group);
+        return RestResponse.json(200, out -> {
+            out.startObject()
+                    .field("group_id", group)
+                    .field("state", description.state())
+                    .field("type", description.type())
+                    .startArray("members");
+            for (var member : description.members()) write(member, out);
+            out.endArray().endObject();
+        });
+    }
+
+    private static void write(Member member, JsonOutput out) {
+        out.startObject()
+                .field("member_id", member.memberId())
+                .field("client_id", member.clientId())
+                .field("client_host", member.clientHost())
+                .startObject("partitions");
+        member.partitions().forEach((topic, partitions) -> {
+            out.startArray(topic);
+            for (int partition : partitions) out.value(partition);
+            out.endArray();
+        });
+        out.endObject().endObject();
+    }
+}

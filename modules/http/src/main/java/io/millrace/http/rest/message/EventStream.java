@@ -1,0 +1,147 @@
+package io.millrace.http.rest.message;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.read.MessageSource;
+import io.millrace.client.read.StoredMessage;
+import io.millrace.http.rest.route.JsonOutput;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.StreamedBody;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Sends messages as server-sent events until the client goes. The id of an event says up to where the client has
+/// read, as `PARTITION:OFFSET,...`; a client that connects again sends it as `Last-Event-ID`.
+final class EventStream implements StreamedBody {
+
+    static final String CONTENT_TYPE = "text/event-stream";
+
+    /// The id of an event has to fit into a header.
+    private static final int MAX_PARTITIONS = 1_000;
+
+    private static final int MAX_MESSAGES = 500;
+
+    /// A comment is sent when there is no message for so long. It shows whether the client is still there.
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
+
+    /// For how long nothing may be readable before the stream ends with an error.
+    private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
+
+    private static final byte[] COMMENT = ": waiting for messages\n\n".getBytes(UTF_8);
+
+    private final String topic;
+    private final MessageSource source;
+
+    /// The last message that was sent, by partition. With a group only that of the event, since the group has the
+    /// offsets.
+    private final Map<Integer, Long> lastOffsets = new TreeMap<>();
+
+    private final Duration maxOutage;
+
+    /// When messages could be read last.
+    private long readableNs;
+
+    EventStream(String topic, MessageSource source) {
+        this(topic, source, MAX_OUTAGE);
+    }
+
+    /// @param maxOutage for how long nothing may be readable
+    EventStream(String topic, MessageSource source, Duration maxOutage) {
+        this.topic = topic;
+        this.source = source;
+        this.maxOutage = maxOutage;
+    }
+
+    static void requireFewPartitions(int partitions) throws Problem {
+        if (partitions > MAX_PARTITIONS)
+            throw Problem.invalid(
+                    "a stream has at most %,d partitions".formatted(MAX_PARTITIONS), "choose one with partition=0");
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+        if (!hasGroup()) source.nextOffsets().forEach((partition, next) -> lastOffsets.put(partition, next - 1));
+        StreamedBody.send(out, COMMENT);
+        readableNs = System.nanoTime();
+        try {
+            while (true) {
+                var messages = poll();
+                try {
+                    StreamedBody.send(out, messages.isEmpty() ? COMMENT : events(messages));
+                } catch (IOException e) {
+                    source.onLost();
+                    throw e;
+                }
+            }
+        } catch (ClientException e) {
+            StreamedBody.send(out, error(Problem.of(e.failure())));
+        } catch (UnansweredException e) {
+            StreamedBody.send(
+                    out, error(Problem.of(504, "no answer", String.valueOf(e.getMessage()), "connect again")));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt(); // the node is stopping
+        }
+    }
+
+    /// The next messages; none if they cannot be read for now.
+    private List<StoredMessage> poll() throws IOException, InterruptedException {
+        try {
+            var messages = source.poll(MAX_MESSAGES, KEEP_ALIVE);
+            readableNs = System.nanoTime();
+            return messages;
+        } catch (ClientException e) {
+            if (!e.failure().isTemporary() || isOutageTooLong()) throw e;
+        } catch (UnansweredException e) {
+            if (isOutageTooLong()) throw e;
+        }
+        Thread.sleep(MessageSource.RETRY);
+        return List.of();
+    }
+
+    private boolean isOutageTooLong() {
+        return System.nanoTime() - readableNs >= maxOutage.toNanos();
+    }
+
+    private boolean hasGroup() {
+        return !source.memberId().isEmpty();
+    }
+
+    private byte[] events(List<StoredMessage> messages) {
+        var events = new ByteArrayOutputStream();
+        for (var message : messages) {
+            if (hasGroup()) lastOffsets.clear();
+            lastOffsets.put(message.partition(), message.offset());
+            var id = lastOffsets.entrySet().stream()
+                    .map(last -> last.getKey() + ":" + last.getValue())
+                    .collect(Collectors.joining(","));
+            var json = new JsonOutput();
+            MessageWriter.write(topic, message, json);
+            events.writeBytes(("id: " + id + "\n" + data(json.toBytes())).getBytes(UTF_8));
+        }
+        return events.toByteArray();
+    }
+
+    private static byte[] error(Problem problem) {
+        var json = new JsonOutput();
+        problem.writeTo(json);
+        return ("event: error\n" + data(json.toBytes())).getBytes(UTF_8);
+    }
+
+    /// A value may have line breaks between its parts; each line is a field of its own.
+    private static String data(byte[] json) {
+        return "data: " + new String(json, UTF_8).replaceAll("\r\n|\r|\n", "\ndata: ") + "\n\n";
+    }
+
+    @Override
+    public void close() {
+        source.close();
+    }
+}

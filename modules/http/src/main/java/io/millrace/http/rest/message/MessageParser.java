@@ -1,0 +1,247 @@
+package io.millrace.http.rest.message;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.client.produce.NewMessage;
+import io.millrace.http.rest.route.InvalidJson;
+import io.millrace.http.rest.route.Problem;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
+
+/// Reads messages from JSON: one object, an array of them, or one after the other (JSON lines).
+///
+/// Text becomes its UTF-8 bytes. Every other value becomes the JSON text that the client has sent, so a number
+/// keeps its digits and an object its order and spaces. What [MessageWriter] has written gives the same bytes
+/// again.
+final class MessageParser {
+
+    /// In other encodings than UTF-8, the parser would not tell where a value is.
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .disable(TokenStreamFactory.Feature.CHARSET_DETECTION)
+            .build();
+
+    private static final byte[] BYTE_ORDER_MARK = "\ufeff".getBytes(UTF_8);
+
+    private static final String EXAMPLE =
+            "for example {\"key\": \"order-1\", \"value\": {\"total\": 9.90}}; docs/http.md has all fields";
+
+    /// For a body that is something else, such as a file.
+    private static final String NO_MESSAGE =
+            "a message is for example {\"key\": \"order-1\", \"value\": {\"total\": 9.90}};"
+                    + " to write the body as it is, send Content-Type: application/octet-stream";
+
+    /// Messages, and whether they are a batch: then the response is a list, too.
+    record Parsed(List<NewMessage> messages, boolean isBatch) {}
+
+    private final byte[] body;
+    private final JsonParser parser;
+
+    private MessageParser(byte[] body) {
+        this.body = body;
+        this.parser = FACTORY.createParser(ObjectReadContext.empty(), body);
+    }
+
+    static Parsed parse(byte[] body) throws Problem {
+        try {
+            boolean hasMark = body.length >= BYTE_ORDER_MARK.length
+                    && Arrays.equals(body, 0, BYTE_ORDER_MARK.length, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length);
+            return new MessageParser(hasMark ? Arrays.copyOfRange(body, BYTE_ORDER_MARK.length, body.length) : body)
+                    .parse();
+        } catch (JacksonException e) {
+            throw InvalidJson.of(e, NO_MESSAGE);
+        }
+    }
+
+    private Parsed parse() throws Problem {
+        var messages = new ArrayList<NewMessage>();
+        boolean isArray = parser.nextToken() == JsonToken.START_ARRAY;
+        if (isArray) parser.nextToken();
+        for (var token = parser.currentToken(); token != null; token = parser.nextToken()) {
+            if (isArray && token == JsonToken.END_ARRAY) {
+                if (parser.nextToken() != null) throw Problem.invalid("there is more after the array", EXAMPLE);
+                break;
+            }
+            int number = messages.size() + 1;
+            if (token != JsonToken.START_OBJECT)
+                throw Problem.invalid("message %d is not a JSON object".formatted(number), NO_MESSAGE);
+            try {
+                messages.add(readMessage());
+            } catch (Problem problem) {
+                throw isArray || number > 1 ? problem.in("message " + number) : problem;
+            }
+        }
+        if (messages.isEmpty() && !isArray) throw Problem.invalid("the body is empty", EXAMPLE);
+        return new Parsed(messages, isArray || messages.size() > 1);
+    }
+
+    private NewMessage readMessage() throws Problem {
+        Value key = Value.NULL;
+        Value value = null;
+        var headers = List.<NamedValue>of();
+        Integer partition = null;
+        Long timestamp = null;
+        boolean isBase64 = false;
+        boolean isKeyBase64 = false;
+        boolean areHeadersBase64 = false;
+        for (var name = parser.nextName(); name != null; name = parser.nextName()) {
+            var token = parser.nextToken();
+            switch (name) {
+                case "key" -> key = readValue(token);
+                case "value" -> value = readValue(token);
+                case "headers" -> headers = readHeaders(token);
+                case "partition" -> partition = readPartition(token);
+                case "timestamp" -> timestamp = readTimestamp(token);
+                case "encoding" -> isBase64 = readEncoding(token);
+                case "key_encoding" -> isKeyBase64 = readEncoding(token);
+                case "headers_encoding" -> areHeadersBase64 = readEncoding(token);
+                case "topic", "offset" -> parser.skipChildren(); // where the message was read
+                default -> throw Problem.invalid("a message has no field '%s'".formatted(name), EXAMPLE);
+            }
+        }
+        if (value == null)
+            throw Problem.invalid("a message has no value", "\"value\": null deletes the key in a compacted topic");
+        var newHeaders = new ArrayList<Header>();
+        for (var header : headers) newHeaders.add(header.toHeader(areHeadersBase64));
+        return new NewMessage(
+                key.bytes(isKeyBase64), key.json(body), value.bytes(isBase64), newHeaders, partition, timestamp);
+    }
+
+    /// A JSON value.
+    ///
+    /// @param start   of its text in the body
+    /// @param end     of its text
+    /// @param content what a string stands for, and the text of other values; null stands for null
+    private record Value(int start, int end, @Nullable ByteBuffer content, boolean isString) {
+
+        static final Value NULL = new Value(0, 0, null, false);
+
+        @Nullable
+        ByteBuffer bytes(boolean isBase64) throws Problem {
+            if (content == null || !isBase64) return content;
+            try {
+                if (isString) return Base64.getDecoder().decode(content.duplicate());
+            } catch (IllegalArgumentException _) {
+                // refused below
+            }
+            throw Problem.invalid("a text is not in base64, although its encoding says so", "");
+        }
+
+        /// As the client has sent it.
+        String json(byte[] body) {
+            return content == null ? "null" : new String(body, start, end - start, UTF_8);
+        }
+    }
+
+    private record NamedValue(String name, Value value) {
+
+        Header toHeader(boolean isBase64) throws Problem {
+            var bytes = value.bytes(isBase64);
+            return new RecordHeader(name, bytes == null ? null : Utils.toArray(bytes));
+        }
+    }
+
+    /// The bytes of a value are part of the body, unless they have to be decoded.
+    private Value readValue(JsonToken token) throws Problem {
+        if (token == JsonToken.VALUE_NULL) return Value.NULL;
+        int start = (int) parser.currentTokenLocation().getByteOffset();
+        if (token == JsonToken.VALUE_STRING) {
+            int quote = PlainJsonText.endOf(body, start + 1);
+            if (quote >= 0) return new Value(start, quote + 1, part(start + 1, quote), true);
+            var content = parser.getString();
+            requireEncodable(content);
+            return new Value(start, currentEnd(), ByteBuffer.wrap(content.getBytes(UTF_8)), true);
+        }
+        if (token.isScalarValue()) {
+            int length = parser.getString().length();
+            return new Value(start, start + length, part(start, start + length), false);
+        }
+        parser.skipChildren();
+        int end = currentEnd();
+        var content = PlainJsonText.isAscii(body, start, end)
+                ? part(start, end)
+                : ByteBuffer.wrap(
+                        new String(body, start, end - start, UTF_8).getBytes(UTF_8)); // replaces what is invalid
+        return new Value(start, end, content, false);
+    }
+
+    private int currentEnd() {
+        return (int) parser.currentLocation().getByteOffset();
+    }
+
+    private ByteBuffer part(int start, int end) {
+        return ByteBuffer.wrap(body, start, end - start).slice();
+    }
+
+    /// Half of a surrogate pair has no bytes of its own: it would silently become a question mark.
+    private static void requireEncodable(String text) throws Problem {
+        int at = 0;
+        while (at < text.length()) {
+            int character = text.codePointAt(at);
+            if (character >= Character.MIN_SURROGATE && character <= Character.MAX_SURROGATE)
+                throw Problem.invalid("a text has half of a surrogate pair, which is no character", "");
+            at += Character.charCount(character);
+        }
+    }
+
+    private List<NamedValue> readHeaders(JsonToken token) throws Problem {
+        if (token == JsonToken.VALUE_NULL) return List.of();
+        if (token != JsonToken.START_OBJECT)
+            throw Problem.invalid("the headers are not a JSON object", "for example {\"region\": \"EU\"}");
+        var headers = new ArrayList<NamedValue>();
+        for (var name = parser.nextName(); name != null; name = parser.nextName()) {
+            requireEncodable(name);
+            var first = parser.nextToken();
+            if (first != JsonToken.START_ARRAY) {
+                headers.add(new NamedValue(name, readValue(first)));
+                continue;
+            }
+            for (var each = parser.nextToken(); each != JsonToken.END_ARRAY; each = parser.nextToken())
+                headers.add(new NamedValue(name, readValue(each)));
+        }
+        return headers;
+    }
+
+    private @Nullable Integer readPartition(JsonToken token) throws Problem {
+        if (token == JsonToken.VALUE_NULL) return null;
+        if (token == JsonToken.VALUE_NUMBER_INT) {
+            var digits = parser.getString();
+            if (digits.matches("[0-9]{1,9}")) return Integer.valueOf(digits);
+        }
+        throw Problem.invalid("partition is not a whole number from 0", "");
+    }
+
+    private @Nullable Long readTimestamp(JsonToken token) throws Problem {
+        if (token == JsonToken.VALUE_NULL) return null;
+        var text = token.isScalarValue() ? parser.getString() : "";
+        if (token == JsonToken.VALUE_NUMBER_INT && text.matches("[0-9]{1,18}")) return Long.valueOf(text);
+        try {
+            if (token == JsonToken.VALUE_STRING) return Instant.parse(text).toEpochMilli();
+        } catch (DateTimeParseException _) {
+            // refused below
+        }
+        throw Problem.invalid(
+                "timestamp is neither milliseconds since 1970 nor a time", "for example \"2026-12-24T18:00:00Z\"");
+    }
+
+    private boolean readEncoding(JsonToken token) throws Problem {
+        if (token == JsonToken.VALUE_NULL) return false;
+        var name = token == JsonToken.VALUE_STRING ? parser.getString() : "";
+        if (name.equals("base64")) return true;
+        throw Problem.invalid("the only encoding is base64", "leave it out for text and JSON");
+    }
+}

@@ -1,0 +1,105 @@
+package io.millrace.http.rest.message;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.client.read.StoredMessage;
+import io.millrace.http.rest.route.JsonOutput;
+import io.millrace.http.rest.route.JsonText;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/// Writes messages as JSON. [MessageParser] reads this, and gives the same bytes.
+///
+/// A value that is JSON stands as it is, so a number keeps its digits; other text becomes a string. Keys and
+/// headers are always strings, so that their type does not depend on their content. What is not UTF-8 is in
+/// base64, and a field says so.
+public final class MessageWriter {
+
+    private static final String BASE64 = "base64";
+    private static final char REPLACEMENT = '\uFFFD';
+
+    private MessageWriter() {}
+
+    public static void write(String topic, StoredMessage message, JsonOutput out) {
+        write(topic, message, true, out);
+    }
+
+    /// @param mayBeJson whether a value that is JSON stands as it is; else it is a string like other text
+    static void write(String topic, StoredMessage message, boolean mayBeJson, JsonOutput out) {
+        out.startObject()
+                .field("topic", topic)
+                .field("partition", message.partition())
+                .field("offset", message.offset())
+                .field("timestamp", message.timestamp());
+        writeText("key", message.key(), "key_encoding", false, out);
+        writeText("value", message.value(), "encoding", mayBeJson, out);
+        writeHeaders(message, out);
+        out.endObject();
+    }
+
+    private static void writeText(
+            String name, @Nullable ByteBuffer bytes, String encodingName, boolean mayBeJson, JsonOutput out) {
+        if (bytes == null) {
+            out.nullField(name);
+            return;
+        }
+        var text = decode(bytes);
+        if (text == null) out.base64Field(name, Utils.toArray(bytes)).field(encodingName, BASE64);
+        else if (mayBeJson && JsonText.isJson(text)) out.jsonField(name, text);
+        else out.field(name, text);
+    }
+
+    /// Headers by name; several with the same name are an array. All are in base64 if one has to be.
+    private static void writeHeaders(StoredMessage message, JsonOutput out) {
+        Map<String, List<@Nullable ByteBuffer>> byName = new LinkedHashMap<>();
+        boolean isText = true;
+        for (var header : message.headers()) {
+            var bytes = header.value() == null ? null : ByteBuffer.wrap(header.value());
+            if (bytes != null && decode(bytes) == null) isText = false;
+            byName.computeIfAbsent(header.key(), _ -> new ArrayList<>()).add(bytes);
+        }
+        out.startObject("headers");
+        for (var entry : byName.entrySet()) {
+            var values = entry.getValue();
+            if (values.size() == 1) {
+                writeHeader(entry.getKey(), values.getFirst(), isText, out);
+                continue;
+            }
+            out.startArray(entry.getKey());
+            for (var value : values) {
+                if (value == null) out.nullValue();
+                else out.value(headerText(value, isText));
+            }
+            out.endArray();
+        }
+        out.endObject();
+        if (!isText) out.field("headers_encoding", BASE64);
+    }
+
+    private static void writeHeader(String name, @Nullable ByteBuffer value, boolean isText, JsonOutput out) {
+        if (value == null) out.nullField(name);
+        else out.field(name, headerText(value, isText));
+    }
+
+    private static String headerText(ByteBuffer value, boolean isText) {
+        var bytes = Utils.toArray(value);
+        return isText ? new String(bytes, UTF_8) : JsonText.toBase64(bytes);
+    }
+
+    /// The text that these bytes stand for; null if they are not UTF-8.
+    private static @Nullable String decode(ByteBuffer bytes) {
+        var text = new String(Utils.toArray(bytes), UTF_8);
+        if (text.indexOf(REPLACEMENT) < 0) return text;
+        try {
+            return UTF_8.newDecoder().decode(bytes.duplicate()).toString();
+        } catch (CharacterCodingException _) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,148 @@
+package io.millrace.http.rest.message;
+
+import io.millrace.client.group.GroupMember;
+import io.millrace.client.read.MessageSource;
+import io.millrace.client.read.NewRecords;
+import io.millrace.client.read.PartitionSource;
+import io.millrace.client.read.StoredMessage;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionLeaders;
+import io.millrace.http.rest.group.GroupMembers;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RestRequest;
+import io.millrace.http.rest.route.RestResponse;
+import io.millrace.http.rest.route.Route;
+import io.millrace.http.rest.route.StreamedBody;
+import io.millrace.http.rest.security.BrowserRequests;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/// `GET /api/v1/topics/{topic}/messages`: reads messages, from given offsets or as a member of a consumer group.
+public final class ReadRoute implements Route {
+
+    public static final Set<String> PARAMETERS =
+            Set.of("partition", "offset", "since", "max", "timeout", "decode", "group_id", "member_id", "auto_commit");
+
+    private static final Set<String> PARAMETERS_WITHOUT_GROUP =
+            Set.of("partition", "offset", "since", "max", "timeout", "decode");
+    private static final Set<String> PARAMETERS_WITH_GROUP =
+            Set.of("group_id", "member_id", "auto_commit", "offset", "max", "timeout", "decode");
+
+    private static final int DEFAULT_MAX = 500;
+    private static final int MAX_MAX = 10_000;
+    private static final int GROUP_TIMEOUT_MS = 1_000;
+    private static final int MAX_TIMEOUT_MS = 300_000;
+
+    private final NewRecords newRecords;
+    private final GroupMembers members;
+    private final RecordDecoder decoder;
+
+    public ReadRoute(NewRecords newRecords, GroupMembers members, RecordDecoder decoder) {
+        this.newRecords = newRecords;
+        this.members = members;
+        this.decoder = decoder;
+    }
+
+    @Override
+    public RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
+        var group = request.option("group_id");
+        request.requireKnown(group.isPresent() ? PARAMETERS_WITH_GROUP : PARAMETERS_WITHOUT_GROUP);
+        int max = (int) request.number("max", DEFAULT_MAX, 1, MAX_MAX);
+        long timeoutMs = request.number("timeout", group.isPresent() ? GROUP_TIMEOUT_MS : 0, 0, MAX_TIMEOUT_MS);
+        boolean isStream = request.header("Accept").toLowerCase(Locale.ROOT).contains(EventStream.CONTENT_TYPE);
+        if (request.flag("decode", false) && isStream)
+            throw Problem.invalid("a stream has no decoded messages", "leave out decode, or the header Accept");
+        var topic = PartitionLeaders.require(request.kafka(), request.parameter("topic"));
+        if (group.isPresent()) {
+            BrowserRequests.checkChange(request.headers());
+            var source = members.open(request, group.get(), topic.name(), options(request), isStream);
+            return isStream
+                    ? RestResponse.stream(EventStream.CONTENT_TYPE, new EventStream(topic.name(), source))
+                    : poll(request, topic.name(), source, max, Duration.ofMillis(timeoutMs));
+        }
+        var offsets = StartOffsets.of(request, topic);
+        var source = new PartitionSource(request.kafka(), topic.name(), offsets, newRecords);
+        if (isStream) {
+            EventStream.requireFewPartitions(offsets.size());
+            return RestResponse.stream(EventStream.CONTENT_TYPE, new EventStream(topic.name(), source));
+        }
+        var messages = source.poll(max, Duration.ofMillis(timeoutMs));
+        return respond(request, topic.name(), messages, source);
+    }
+
+    private static GroupMember.Options options(RestRequest request) throws Problem {
+        return new GroupMember.Options(
+                request.flag("auto_commit", true),
+                switch (request.option("offset").orElse("earliest")) {
+                    case "earliest" -> OffsetLookup.EARLIEST;
+                    case "latest" -> OffsetLookup.LATEST;
+                    default ->
+                        throw Problem.invalid(
+                                "with a group, offset is 'earliest' or 'latest': where to begin if it has none",
+                                "POST /api/v1/consumer-groups/{group}/offsets sets the offsets of a group");
+                });
+    }
+
+    private RestResponse poll(RestRequest request, String topic, MessageSource source, int max, Duration timeout)
+            throws Problem, IOException, InterruptedException {
+        boolean isOpen = true;
+        try {
+            var messages = source.poll(max, timeout);
+            var response = respond(request, topic, messages, source);
+            if (!messages.isEmpty()) {
+                isOpen = false;
+                response = response.writtenBy(new PolledMessages(response.body().array(), source));
+            }
+            return response.with("Set-Cookie", GroupMembers.setCookie(source.memberId()));
+        } finally {
+            if (isOpen) {
+                source.onLost(); // there are messages only if the response has failed
+                source.close();
+            }
+        }
+    }
+
+    private RestResponse respond(RestRequest request, String topic, List<StoredMessage> messages, MessageSource source)
+            throws Problem, InterruptedException {
+        var decoded = request.flag("decode", false) ? new DecodedMessages(decoder, request.kafka(), messages) : null;
+        return RestResponse.json(200, out -> {
+            out.startObject().startArray("messages");
+            for (var message : messages) MessageWriter.write(topic, message, out);
+            out.endArray().startObject("next_offsets");
+            source.nextOffsets().forEach((partition, offset) -> out.field(partition.toString(), offset));
+            out.endObject();
+            if (decoded != null) decoded.writeTo(out);
+            if (!source.memberId().isEmpty()) out.field("member_id", source.memberId());
+            out.endObject();
+        });
+    }
+
+    /// The messages for a member of a group. If the client has gone, they are read again.
+    private static final class PolledMessages implements StreamedBody {
+
+        private final byte[] json;
+        private final MessageSource source;
+        private boolean isSent;
+
+        PolledMessages(byte[] json, MessageSource source) {
+            this.json = json;
+            this.source = source;
+        }
+
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            StreamedBody.send(out, json);
+            isSent = true;
+        }
+
+        @Override
+        public void close() {
+            if (!isSent) source.onLost();
+            source.close();
+        }
+    }
+}

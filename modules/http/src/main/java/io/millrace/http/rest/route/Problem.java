@@ -1,0 +1,186 @@
+package io.millrace.http.rest.route;
+
+import io.millrace.client.Failure;
+import io.millrace.model.access.MissingRight;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Why a request is not carried out, as a problem document for the client (RFC 9457).
+public final class Problem extends Exception {
+
+    private static final long serialVersionUID = 1;
+
+    /// The header with which a client can repeat a request that writes messages, without writing them twice.
+    public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+
+    /// In the messages of [MissingRight].
+    private static final String GRANTED_WITH = "; an administrator grants it with: ";
+
+    /// Why a group can have members although its clients have stopped.
+    public static final String MEMBERS_OVER_HTTP =
+            "; one that reads over HTTP leaves 60 seconds after its last request, or when its stream ends";
+
+    private final int status;
+    private final String title;
+    private final String next;
+    private final String code;
+
+    private Problem(int status, String title, String detail, String next, String code) {
+        super(detail, null, false, false);
+        this.status = status;
+        this.title = title;
+        this.next = next;
+        this.code = code;
+    }
+
+    /// @param title  the kind of problem
+    /// @param detail what is wrong with this request
+    /// @param next   what to do; may be empty
+    public static Problem of(int status, String title, String detail, String next) {
+        return new Problem(status, title, detail, next, "");
+    }
+
+    public static Problem invalid(String detail, String next) {
+        return of(400, "invalid request", detail, next);
+    }
+
+    /// The same, with the part of the request that it is about.
+    public Problem in(String part) {
+        return new Problem(status, title, part + ": " + getMessage(), next, code);
+    }
+
+    /// It is not known whether the request was carried out.
+    ///
+    /// @param hasKey whether the request has the header [#IDEMPOTENCY_KEY]
+    public static Problem unanswered(String detail, boolean hasKey) {
+        return of(
+                504,
+                "no answer",
+                detail + "; the request may have been carried out",
+                hasKey ? "repeat it with the same " + IDEMPOTENCY_KEY : "check before you repeat it");
+    }
+
+    /// The same for a request that changes nothing.
+    public static Problem unansweredRead(String detail) {
+        return of(504, "no answer", detail, "repeat it");
+    }
+
+    /// The problem that a failure of the Kafka client stands for.
+    public static Problem of(Failure failure) {
+        return switch (failure) {
+            case Failure.Refused(var code, var detail) -> ofError(code, detail);
+            case Failure.NoSuchPartition _ -> of(404, "no such partition", failure.detail(), "leave the partition out");
+            case Failure.OffsetAfterEnd read ->
+                invalid(failure.detail(), "begin with offset=%d to wait for new messages".formatted(read.end()));
+            case Failure.OtherKindOfGroup(var group) ->
+                of(
+                        409,
+                        "group of another kind",
+                        "group %s has members with which HTTP clients cannot share partitions".formatted(group),
+                        "use another group_id");
+            case Failure.Fenced _ -> of(409, "conflict", failure.detail(), "what this one had committed remains");
+            case Failure.TooManyWaiting _ -> of(503, "busy", failure.detail(), "retry later, or ask another node");
+            case Failure.TooManyKeys _ ->
+                of(
+                        503,
+                        "busy",
+                        "too many requests have an %s at the moment".formatted(IDEMPOTENCY_KEY),
+                        "write several messages with one request, or retry later");
+            case Failure.KeyReused _ ->
+                of(
+                        422,
+                        "other messages",
+                        "other messages were written with this " + IDEMPOTENCY_KEY,
+                        "use a new one for each request, and the same one only to repeat it");
+            case Failure.Unconfirmed(var detail, boolean hasKey) -> unanswered(detail, hasKey);
+        };
+    }
+
+    /// The problem that an error of the cluster stands for; see [Failure.Refused#of].
+    public static Problem of(Errors code, Optional<String> message, String subject) {
+        return of(Failure.Refused.of(code, message, subject));
+    }
+
+    private static Problem ofError(Errors code, String detail) {
+        return switch (code) {
+            case UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID ->
+                new Problem(
+                        404, "no such topic or partition", detail, "GET /api/v1/topics lists the topics", code.name());
+            case GROUP_ID_NOT_FOUND -> new Problem(404, "no such group", detail, "", code.name());
+            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED ->
+                missingRight(detail, code);
+            case GROUP_SUBSCRIBED_TO_TOPIC ->
+                new Problem(
+                        409,
+                        "conflict",
+                        detail,
+                        "stop the members that read the topic" + MEMBERS_OVER_HTTP,
+                        code.name());
+            case TOPIC_ALREADY_EXISTS ->
+                new Problem(409, "conflict", detail, "PATCH changes its settings and adds partitions", code.name());
+            case INVALID_REPLICATION_FACTOR ->
+                new Problem(
+                        400,
+                        "too few nodes",
+                        detail,
+                        "each replica needs a node of its own; GET /api/v1/nodes lists them",
+                        code.name());
+            case INVALID_CONFIG ->
+                new Problem(400, "invalid setting", detail, "docs/configuration.md lists all settings", code.name());
+            case TOPIC_DELETION_DISABLED ->
+                new Problem(409, "conflict", detail, "set delete.topic.enable=true on the nodes", code.name());
+            case NON_EMPTY_GROUP, POLICY_VIOLATION -> new Problem(409, "conflict", detail, "", code.name());
+            case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE ->
+                new Problem(413, "too large", detail, "the topic's max.message.bytes is the limit", code.name());
+            case SECURITY_DISABLED ->
+                new Problem(
+                        400,
+                        "no access control",
+                        detail,
+                        "to turn it on, start the nodes with --set "
+                                + "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        code.name());
+            case THROTTLING_QUOTA_EXCEEDED -> new Problem(429, "quota exceeded", detail, "retry later", code.name());
+            default -> ofOther(code, detail);
+        };
+    }
+
+    /// Most messages of the cluster end with the command that grants the right.
+    private static Problem missingRight(String detail, Errors code) {
+        int command = detail.indexOf(GRANTED_WITH);
+        if (command >= 0)
+            return new Problem(
+                    403,
+                    "missing right",
+                    detail.substring(0, command),
+                    detail.substring(command + 2), // without the semicolon
+                    code.name());
+        var next = MissingRight.isExplainedIn(detail) ? "" : "an administrator grants it with: millrace acl allow";
+        return new Problem(403, "missing right", detail, next, code.name());
+    }
+
+    private static Problem ofOther(Errors code, String detail) {
+        if (code.exception() instanceof org.apache.kafka.common.errors.RetriableException)
+            return new Problem(503, "not available now", detail, "retry later", code.name());
+        boolean isInternal = code == Errors.UNKNOWN_SERVER_ERROR || code == Errors.KAFKA_STORAGE_ERROR;
+        return isInternal
+                ? new Problem(500, "internal error", detail, "the log of the node says why", code.name())
+                : new Problem(400, "refused", detail, "", code.name());
+    }
+
+    public int status() {
+        return status;
+    }
+
+    /// The problem document.
+    public void writeTo(JsonOutput out) {
+        out.startObject()
+                .field("type", "about:blank")
+                .field("title", title)
+                .field("status", status)
+                .field("detail", String.valueOf(getMessage()));
+        if (!next.isEmpty()) out.field("next", next);
+        if (!code.isEmpty()) out.field("code", code);
+        out.endObject();
+    }
+}

@@ -1,0 +1,111 @@
+package io.millrace.http.rest.route;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.Headers;
+import io.millrace.client.KafkaSession;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// A request to the REST API.
+///
+/// @param parameters the variable parts of the path, by name
+/// @param query      the parameters after the `?`, by name; the last one counts
+/// @param body       all of it, in an array
+public record RestRequest(
+        KafkaSession kafka,
+        Map<String, String> parameters,
+        Map<String, String> query,
+        Headers headers,
+        ByteBuffer body) {
+
+    /// @throws Problem when an escape sequence is invalid
+    public static Map<String, String> parseQuery(String raw) throws Problem {
+        var query = new LinkedHashMap<String, String>();
+        if (raw.isEmpty()) return query;
+        for (var pair : raw.split("&", -1)) {
+            int equals = pair.indexOf('=');
+            var name = equals < 0 ? pair : pair.substring(0, equals);
+            query.put(decode(name), equals < 0 ? "" : decode(pair.substring(equals + 1)));
+        }
+        return query;
+    }
+
+    private static String decode(String text) throws Problem {
+        try {
+            return URLDecoder.decode(text, UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw Problem.invalid("the query has an invalid escape sequence: " + e.getMessage(), "write % as %25");
+        }
+    }
+
+    /// A part of the path.
+    public String parameter(String name) {
+        var value = parameters.get(name);
+        if (value == null) throw new IllegalArgumentException("the route has no parameter " + name);
+        return value;
+    }
+
+    public Optional<String> option(String name) {
+        return Optional.ofNullable(query.get(name));
+    }
+
+    /// Refuses parameters that would be ignored, such as misspelt ones.
+    public void requireKnown(Set<String> names) throws Problem {
+        for (var name : query.keySet())
+            if (!names.contains(name))
+                throw Problem.invalid(
+                        "there is no parameter '%s' here".formatted(name),
+                        "the parameters are " + String.join(", ", new TreeSet<>(names)));
+    }
+
+    /// A number after the `?`.
+    public long number(String name, long defaultValue, long min, long max) throws Problem {
+        var text = query.get(name);
+        if (text == null) return defaultValue;
+        try {
+            long value = Long.parseLong(text);
+            if (value >= min && value <= max) return value;
+        } catch (NumberFormatException _) {
+            // refused below
+        }
+        throw Problem.invalid("%s=%s is not a number from %d to %d".formatted(name, text, min, max), "");
+    }
+
+    /// `true` or `false` after the `?`.
+    public boolean flag(String name, boolean defaultValue) throws Problem {
+        return switch (option(name).orElse(String.valueOf(defaultValue))) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw Problem.invalid(name + " is true or false", "leave it out for " + defaultValue);
+        };
+    }
+
+    /// The value of a header; empty if it is missing.
+    public String header(String name) {
+        var value = headers.getFirst(name);
+        return value == null ? "" : value;
+    }
+
+    /// All values of the headers whose names begin with `prefix`, by the rest of the name.
+    public Map<String, List<String>> headersWithPrefix(String prefix) {
+        var found = new LinkedHashMap<String, List<String>>();
+        headers.forEach((name, values) -> {
+            if (name.regionMatches(true, 0, prefix, 0, prefix.length()))
+                found.put(name.substring(prefix.length()), values);
+        });
+        return found;
+    }
+
+    /// The type of the body, without parameters and in lower case.
+    public String contentType() {
+        return header("Content-Type").split(";", 2)[0].trim().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,57 @@
+package io.millrace.http.rest.route;
+
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A response of the REST API.
+///
+/// @param headers  besides `Content-Type`
+/// @param streamed writes the body; null if it is just `body`
+public record RestResponse(
+        int status,
+        String contentType,
+        Map<String, String> headers,
+        ByteBuffer body,
+        @Nullable StreamedBody streamed) {
+
+    public static final String JSON = "application/json";
+    public static final String JSON_LINES = "application/x-ndjson";
+    private static final String PROBLEM = "application/problem+json";
+
+    public static RestResponse json(int status, Consumer<JsonOutput> content) {
+        return of(status, JSON, content);
+    }
+
+    public static RestResponse of(int status, String contentType, Consumer<JsonOutput> content) {
+        var out = new JsonOutput();
+        content.accept(out);
+        if (!contentType.equals(JSON_LINES)) out.newLine(); // for shells
+        return new RestResponse(status, contentType, Map.of(), ByteBuffer.wrap(out.toBytes()), null);
+    }
+
+    public static RestResponse stream(String contentType, StreamedBody body) {
+        return new RestResponse(200, contentType, Map.of(), ByteBuffer.allocate(0), body);
+    }
+
+    public static RestResponse problem(Problem problem) {
+        var response = of(problem.status(), PROBLEM, problem::writeTo);
+        return switch (problem.status()) {
+            case 429, 503 -> response.with("Retry-After", "1");
+            default -> response;
+        };
+    }
+
+    /// The same, but this writes the body.
+    public RestResponse writtenBy(StreamedBody writer) {
+        return new RestResponse(status, contentType, headers, body, writer);
+    }
+
+    public RestResponse with(String header, String value) {
+        var all = new LinkedHashMap<>(headers);
+        all.put(header, value);
+        return new RestResponse(status, contentType, all, body, streamed);
+    }
+}

@@ -1,0 +1,23 @@
+package io.millrace.http.rest.route;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/// The body of a response that is created while it is sent, or that has to know whether it was sent. It is always
+/// closed, also if it was never written.
+public interface StreamedBody extends AutoCloseable {
+
+    /// @throws IOException when the client has gone
+    void writeTo(OutputStream out) throws IOException;
+
+    @Override
+    void close();
+
+    /// Sends bytes to a client that may have gone. It refuses the first part, and then the second one fails.
+    static void send(OutputStream out, byte[] bytes) throws IOException {
+        out.write(bytes, 0, 1);
+        out.flush();
+        out.write(bytes, 1, bytes.length - 1);
+        out.flush();
+    }
+}

@@ -1,0 +1,141 @@
+package io.millrace.http.rest.topic;
+
+import io.millrace.client.cluster.Setting;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionSizes;
+import io.millrace.client.topic.TopicMetadata;
+import io.millrace.http.rest.route.JsonOutput;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RestRequest;
+import io.millrace.http.rest.route.RestResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+
+/// `GET /api/v1/topics` and `GET /api/v1/topics/{topic}`: the topics with their partitions, sizes and settings.
+public final class TopicRoutes {
+
+    private TopicRoutes() {}
+
+    public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
+        var topics = TopicMetadata.all(request.kafka());
+        var sizes = PartitionSizes.of(request.kafka(), topics);
+        return RestResponse.json(200, out -> {
+            out.startObject().startArray("topics");
+            for (var topic : topics) {
+                writeSummary(topic, out.startObject());
+                out.field(
+                                "offline_partitions",
+                                TopicMetadata.count(topic.partitions(), partition -> partition.leaderId() < 0))
+                        .field(
+                                "under_replicated_partitions",
+                                TopicMetadata.count(topic.partitions(), TopicMetadata::isUnderReplicated))
+                        .optionalField("size_bytes", sizes.ofTopic(topic.name()))
+                        .endObject();
+            }
+            out.endArray().endObject();
+        });
+    }
+
+    public static RestResponse describe(RestRequest request) throws Problem, IOException, InterruptedException {
+        var kafka = request.kafka();
+        var topic = TopicMetadata.require(kafka, request.parameter("topic"));
+        var sizes = PartitionSizes.of(kafka, List.of(topic));
+        var earliest = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.EARLIEST);
+        var latest = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.LATEST);
+        var settings = Setting.ofTopic(kafka, topic.name());
+        return RestResponse.json(200, out -> {
+            writeSummary(topic, out.startObject());
+            out.optionalField("size_bytes", sizes.ofTopic(topic.name())).startArray("partitions");
+            for (var partition : topic.partitions()) {
+                int index = partition.partitionIndex();
+                writeReplicas(partition, out.startObject());
+                out.optionalField("earliest_offset", Optional.ofNullable(earliest.get(index)))
+                        .optionalField("latest_offset", Optional.ofNullable(latest.get(index)))
+                        .optionalField("size_bytes", sizes.ofPartition(topic.name(), index))
+                        .endObject();
+            }
+            out.endArray().startArray("held_by");
+            for (var held : sizes.heldRecords(topic.name()))
+                out.startObject()
+                        .field("group_id", held.group())
+                        .field("messages", held.count())
+                        .endObject();
+            out.endArray();
+            writeConfig(settings, out);
+            writeSettings(settings, out);
+            out.endObject();
+        });
+    }
+
+    /// The topic as it is after a change, without what changes all the time.
+    ///
+    /// @param topic empty if the client may change, but not describe it
+    static void writeChanged(
+            String name, Optional<MetadataResponseTopic> topic, Optional<List<Setting>> settings, JsonOutput out) {
+        out.startObject();
+        topic.ifPresentOrElse(
+                found -> {
+                    writeSummary(found, out);
+                    out.startArray("partitions");
+                    for (var partition : found.partitions()) {
+                        writeReplicas(partition, out.startObject());
+                        out.endObject();
+                    }
+                    out.endArray();
+                },
+                () -> out.field("name", name));
+        writeConfig(settings, out);
+        out.endObject();
+    }
+
+    private static void writeSummary(MetadataResponseTopic topic, JsonOutput out) {
+        var partitions = topic.partitions();
+        out.field("name", topic.name())
+                .field("topic_id", topic.topicId().toString())
+                .field("internal", topic.isInternal())
+                .field("num_partitions", partitions.size())
+                .field(
+                        "replication_factor",
+                        partitions.isEmpty()
+                                ? 0
+                                : partitions.getFirst().replicaNodes().size());
+    }
+
+    private static void writeReplicas(MetadataResponsePartition partition, JsonOutput out) {
+        out.field("partition", partition.partitionIndex())
+                .optionalField("leader", Optional.of(partition.leaderId()).filter(leader -> leader >= 0))
+                .field("replicas", partition.replicaNodes())
+                .field("isr", partition.isrNodes());
+    }
+
+    /// The topic's own settings, as a request can have them.
+    private static void writeConfig(Optional<List<Setting>> settings, JsonOutput out) {
+        if (settings.isEmpty()) {
+            out.nullField("config");
+            return;
+        }
+        out.startObject("config");
+        for (var setting : settings.get())
+            if (setting.source().equals(Setting.TOPIC)) out.field(setting.name(), setting.value());
+        out.endObject();
+    }
+
+    private static void writeSettings(Optional<List<Setting>> settings, JsonOutput out) {
+        if (settings.isEmpty()) {
+            out.nullField("settings");
+            return;
+        }
+        out.startArray("settings");
+        for (var setting : settings.get())
+            out.startObject()
+                    .field("name", setting.name())
+                    .field("value", setting.value())
+                    .field("source", setting.source())
+                    .field("documentation", setting.documentation())
+                    .endObject();
+        out.endArray();
+    }
+}

@@ -1,0 +1,70 @@
+package io.millrace.http.rest.topic;
+
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RequestJson;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What a client wants a topic to be. A field that is missing leaves the default, or the present state.
+///
+/// @param name       empty if the path has it
+/// @param partitions [#UNCHANGED] if it is missing
+/// @param replicas   the number of replicas of each partition; [#UNCHANGED] if it is missing
+/// @param config     the settings of the topic itself; null resets one to its default
+record TopicSpec(String name, int partitions, int replicas, Map<String, @Nullable String> config) {
+
+    /// Kafka's number for a default.
+    static final int UNCHANGED = -1;
+
+    private static final String NEW_TOPIC = "for example {\"name\": \"orders\", \"num_partitions\": 3,"
+            + " \"replication_factor\": 3, \"config\": {\"retention.ms\": 3600000}}";
+    private static final String CHANGE =
+            "for example {\"num_partitions\": 6, \"config\": {\"retention.ms\": 3600000, \"cleanup.policy\": null}}";
+
+    /// The body of a request that creates a topic.
+    static TopicSpec parseNew(byte[] body) throws Problem {
+        return RequestJson.parse(body, NEW_TOPIC, json -> {
+            var spec = read(json, true);
+            if (spec.name().isEmpty()) throw json.invalid("the name of the topic is missing");
+            return spec;
+        });
+    }
+
+    /// The body of a request that changes a topic.
+    static TopicSpec parseChange(byte[] body) throws Problem {
+        return RequestJson.parse(body, CHANGE, json -> read(json, false));
+    }
+
+    private static TopicSpec read(RequestJson json, boolean isNew) throws Problem {
+        var topic = "";
+        int partitions = UNCHANGED;
+        int replicas = UNCHANGED;
+        var config = new LinkedHashMap<String, @Nullable String>();
+        for (var name = json.nextField(); name != null; name = json.nextField()) {
+            if (!isNew && name.equals("replication_factor"))
+                throw Problem.invalid(
+                        "the number of replicas cannot be changed here", "see millrace topic alter --replicas");
+            if (!isNew && name.equals("name")) throw json.invalid("a topic keeps its name");
+            switch (name) {
+                case "name" -> topic = json.text();
+                case "num_partitions" -> partitions = count(json, Integer.MAX_VALUE);
+                case "replication_factor" -> replicas = count(json, Short.MAX_VALUE);
+                case "config" -> readConfig(json, config);
+                default -> throw json.unknownField();
+            }
+        }
+        return new TopicSpec(topic, partitions, replicas, config);
+    }
+
+    private static int count(RequestJson json, int max) throws Problem {
+        return json.isNull() ? UNCHANGED : (int) json.number(max);
+    }
+
+    private static void readConfig(RequestJson json, Map<String, @Nullable String> config) throws Problem {
+        if (json.isNull()) return;
+        json.startObject();
+        for (var name = json.nextField(); name != null; name = json.nextField())
+            config.put(name, json.isNull() ? null : json.scalar());
+    }
+}
