@@ -38,6 +38,7 @@ import io.millrace.replica.RecordScannerPool;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.replica.view.PartitionViews;
 import io.millrace.request.ApiMetrics;
 import io.millrace.request.DiskUsage;
 import io.millrace.request.NodeSettingsCheck;
@@ -125,6 +126,7 @@ public final class BrokerFixture implements AutoCloseable {
         this.shards = new Shards(
                 this.loops.stream().map(loop -> new Shard(loop, shardContext)).toList());
         shards.all().forEach(shard -> shard.setShards(shards));
+        shards.setExtensions(List.of(PartitionViews.factory(shardContext, shards)));
     }
 
     /// A topic's settings; written records count as durable immediately (`page-cache`), unless they say otherwise.

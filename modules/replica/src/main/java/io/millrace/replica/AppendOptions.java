@@ -10,12 +10,11 @@ import java.util.List;
 /// @param verifier  checks whether the partition belongs to the producer's transaction, if it has one
 /// @param logEnd    the batch is refused with `OFFSET_OUT_OF_RANGE` unless the log ends at this offset; -1 for
 ///                  any. For a writer whose batch depends on all records before it
-/// @param delayed   the records that were taken out of the batch because they are delivered later; see
-///                  [DelayedAppends]
+/// @param withheld  the records that were taken out of the batch; see [PartitionExtension#withhold]
 public record AppendOptions(
-        short acks, long timeoutMs, TransactionVerifier verifier, long logEnd, List<LogRecord> delayed) {
+        short acks, long timeoutMs, TransactionVerifier verifier, long logEnd, List<LogRecord> withheld) {
 
-    /// For a batch of which everything is delivered at once.
+    /// For a batch that has all its records.
     public AppendOptions(short acks, long timeoutMs, TransactionVerifier verifier, long logEnd) {
         this(acks, timeoutMs, verifier, logEnd, List.of());
     }
@@ -30,7 +29,8 @@ public record AppendOptions(
         this(acks, timeoutMs, TransactionVerifier.NONE);
     }
 
-    AppendOptions withDelayed(List<LogRecord> records) {
+    /// The same options for a batch out of which these records were taken.
+    public AppendOptions withWithheld(List<LogRecord> records) {
         return new AppendOptions(acks, timeoutMs, verifier, logEnd, records);
     }
 }

@@ -17,20 +17,20 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Validates the batch of a produce request: its header, and with `record.validation=full` every record. Stamps
-/// the append time, corrects the largest timestamp in the header, and recompresses the batch if necessary. Takes
-/// out the records that are delivered later.
+/// the append time, corrects the largest timestamp in the header, and recompresses the batch if necessary. Then
+/// the extensions of the partition may take records out of it.
 ///
 /// An event loop validates small batches itself. What takes longer is [Unfinished]; a file thread then calls
-/// [#finish]. Immutable.
-final class BatchValidator {
+/// [#finish]. Thread-safe.
+public final class BatchValidator {
 
     /// The result of [#validate].
-    sealed interface Result {}
+    public sealed interface Result {}
 
     /// The batch to append.
     ///
-    /// @param delayed the records that were taken out of it because they are delivered later
-    record Valid(RecordBatch batch, List<LogRecord> delayed) implements Result {
+    /// @param withheld the records that were taken out of it; see [PartitionExtension#withhold]
+    public record Valid(RecordBatch batch, List<LogRecord> withheld) implements Result {
 
         Valid(RecordBatch batch) {
             this(batch, List.of());
@@ -38,9 +38,9 @@ final class BatchValidator {
     }
 
     /// The error for the producer.
-    record Invalid(Refused refusal) implements Result {
+    public record Invalid(Refused refusal) implements Result {
 
-        Invalid(Errors code, String reason) {
+        public Invalid(Errors code, String reason) {
             this(new Refused(code, reason));
         }
     }
@@ -67,12 +67,15 @@ final class BatchValidator {
     private final BatchCodecs codecs;
     private final RecordSchemas schemas;
     private final Clock clock;
+    private final PartitionExtension extensions;
 
-    BatchValidator(String topic, BatchCodecs codecs, RecordSchemas schemas, Clock clock) {
+    BatchValidator(
+            String topic, BatchCodecs codecs, RecordSchemas schemas, Clock clock, PartitionExtension extensions) {
         this.topic = topic;
         this.codecs = codecs;
         this.schemas = schemas;
         this.clock = clock;
+        this.extensions = extensions;
     }
 
     /// Validates what a producer sent. On the partition's loop.
@@ -166,9 +169,7 @@ final class BatchValidator {
             }
             case RecordValidator.Unknown() -> validateHeaderTime(batch, config, nowMs);
         };
-        return result instanceof Valid valid && config.allowsDelays()
-                ? DelayedRecordSelection.select(valid.batch(), codecs, config.delayMs(), nowMs)
-                : result;
+        return result instanceof Valid valid ? extensions.withhold(valid, config, nowMs) : result;
     }
 
     private static BatchSelections selections(

@@ -51,7 +51,6 @@ public final class Partition {
     private final RecordDeletions deletions;
     private final OffsetSearch offsetSearch;
     private final PartitionAppender appender;
-    private final RecentSelections recentSelections;
     private TopicConfig config;
     private boolean isOffline;
     private @Nullable IOException failure;
@@ -78,7 +77,6 @@ public final class Partition {
         this.deletions = new RecordDeletions(this, log, replication);
         this.offsetSearch = new OffsetSearch(this, log);
         this.appender = new PartitionAppender(this, log, replication);
-        this.recentSelections = new RecentSelections(replication.selectionMemory());
         log.configure(config.log());
         log.setDurableListener(this::onLogDurable);
         commitProgress.checkpoint();
@@ -96,12 +94,6 @@ public final class Partition {
     /// The same with a timeout of a day, for callers without one.
     public Promise<AppendResult> append(ByteBuffer records, short acks, Runnable release) {
         return append(records, new AppendOptions(acks, TimeUnit.DAYS.toMillis(1)), release);
-    }
-
-    /// Appends a batch that another part of the cluster sends: delayed records for the log in which they wait, or
-    /// those that are due. They were validated when their producer sent them. Otherwise like [#append].
-    public Promise<AppendResult> appendDelayed(ByteBuffer records, AppendOptions options, Runnable release) {
-        return appender.appendDelayed(records, options, release);
     }
 
     /// Appends a batch that this node itself has created, such as the records of a coordinator.
@@ -179,6 +171,13 @@ public final class Partition {
     /// @param brokerEpoch the epoch of that node's registration when it sent the report
     public void onReplicaDurable(int node, long brokerEpoch, DurableOffset durable) {
         role.onReplicaDurable(node, brokerEpoch, durable);
+    }
+
+    /// The part of a feature that belongs to this partition.
+    ///
+    /// @throws IllegalStateException if the node has no such extension
+    public <E extends PartitionExtension> E extension(Class<E> type) {
+        return appender.extensions().find(type);
     }
 
     /// DeleteRecords on this partition.
@@ -269,19 +268,6 @@ public final class Partition {
         return config;
     }
 
-    /// What views show of the last batches.
-    RecentSelections recentSelections() {
-        return recentSelections;
-    }
-
-    long monotonicNs() {
-        return replication.clock().monotonicNs();
-    }
-
-    RecordScannerPool scanners() {
-        return replication.codecs().scanners();
-    }
-
     /// Retention, compaction and verification of this partition.
     PartitionMaintenance maintenance() {
         return maintenance;
@@ -329,7 +315,7 @@ public final class Partition {
     private void takeOffline(Refused refusal) {
         isOffline = true;
         role.stop();
-        recentSelections.clear();
+        appender.extensions().close();
         replication.onPartitionClosed(this);
         refuseAllWaiters(refusal);
         fetchWaiters.notifyReaders();

@@ -6,7 +6,6 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchParser;
-import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.TransactionMarker;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 /// 1. Batches of one event loop iteration are written together at its end ([io.millrace.net.Loop#atIterationEnd]).
 /// 2. Request bytes are released only when the log does not need them any more: written, or never to be written.
 /// 3. Batches are appended in the order of their arrival, also if a file thread has to validate some of them. Only
-///    those that wait in [DelayedAppends] are overtaken by batches of other producers.
+///    batches that a [PartitionExtension] holds back are overtaken by batches of other producers.
 /// 4. If the log has no state of a producer, and its first batch was temporarily refused, no later batch of the
 ///    producer is appended before that one.
-final class PartitionAppender {
+final class PartitionAppender implements PartitionExtension.Host {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionAppender.class);
 
@@ -43,7 +43,7 @@ final class PartitionAppender {
     private final ValidationQueue validations;
     private final LowestSequences lowestSequences = new LowestSequences();
     private final PartitionTransactions transactions;
-    private final DelayedAppends delayedAppends;
+    private final PartitionExtensions extensions;
 
     /// Release the request bytes of batches that are not written yet.
     private final List<Runnable> releases = new ArrayList<>();
@@ -54,19 +54,39 @@ final class PartitionAppender {
         this.partition = partition;
         this.log = log;
         this.replication = replication;
-        this.validator =
-                new BatchValidator(partition.topic(), replication.codecs(), replication.schemas(), replication.clock());
+        this.extensions = new PartitionExtensions(replication.extensionFactories(), this);
+        this.validator = new BatchValidator(
+                partition.topic(), replication.codecs(), replication.schemas(), replication.clock(), extensions);
         this.validations = new ValidationQueue(replication, this::appendValidated);
         this.transactions = new PartitionTransactions(partition, this, lowestSequences, log, replication);
-        this.delayedAppends = new DelayedAppends(partition, this, replication);
     }
 
     PartitionTransactions transactions() {
         return transactions;
     }
 
-    DelayedAppends delayedAppends() {
-        return delayedAppends;
+    PartitionExtensions extensions() {
+        return extensions;
+    }
+
+    @Override
+    public Partition partition() {
+        return partition;
+    }
+
+    @Override
+    public Shard shard() {
+        return replication.shard();
+    }
+
+    @Override
+    public TopicConfig config() {
+        return partition.config();
+    }
+
+    @Override
+    public @Nullable Refused appendRefusal(short acks) {
+        return partition.appendRefusal(acks);
     }
 
     /// See [Partition#append].
@@ -83,7 +103,7 @@ final class PartitionAppender {
                             "clients may not write to internal topic " + partition.topic()),
                     release);
         }
-        var filters = partition.recentSelections().filters();
+        var filters = extensions.filters();
         var result =
                 validate(() -> validator.validate(records, partition.config(), replication.recordValidator(), filters));
         if (validations.isEmpty() && !(result instanceof BatchValidator.Unfinished))
@@ -113,62 +133,18 @@ final class PartitionAppender {
             }
             case BatchValidator.Unfinished(RecordBatch batch, var _) ->
                 throw new IllegalStateException("not validated: " + batch);
-            case BatchValidator.Valid(RecordBatch batch, var delayed) ->
-                delayed.isEmpty()
-                        ? appendValid(batch, options, release)
-                        : appendWithDelayed(batch, delayed, options, release);
+            case BatchValidator.Valid valid ->
+                valid.withheld().isEmpty()
+                        ? appendValid(valid.batch(), options, release)
+                        : extensions.appendWithheld(valid, options, release);
         };
     }
 
-    private Promise<AppendResult> appendValid(RecordBatch batch, AppendOptions options, Runnable release) {
+    @Override
+    public Promise<AppendResult> appendValid(RecordBatch batch, AppendOptions options, Runnable release) {
         return batch.isTransactional()
                 ? transactions.append(batch, options, release)
                 : appendNow(batch, options, release);
-    }
-
-    /// The delayed records take memory until the bytes of the request are released.
-    private Promise<AppendResult> appendWithDelayed(
-            RecordBatch batch, List<LogRecord> delayed, AppendOptions options, Runnable release) {
-        var memory = replication.delayedRecordMemory();
-        long bytes = DelayedRecordMemory.sizeOf(delayed);
-        if (!memory.reserve(bytes)) {
-            expectRetry(batch);
-            return refused(
-                    new Refused(Errors.NOT_ENOUGH_REPLICAS, "too many delayed records wait to be stored"), release);
-        }
-        return appendValid(batch, options.withDelayed(delayed), () -> {
-            memory.release(bytes);
-            release.run();
-        });
-    }
-
-    /// See [Partition#appendDelayed].
-    Promise<AppendResult> appendDelayed(ByteBuffer records, AppendOptions options, Runnable release) {
-        var refusal = partition.appendRefusal(options.acks());
-        if (refusal != null) {
-            if (partition.isLeader()) expectRetry(records);
-            return refused(refusal, release);
-        }
-        return switch (BatchParser.parse(records)) {
-            case BatchParser.Parsed.Malformed(var code, var reason) -> refused(new Refused(code, reason), release);
-            case BatchParser.Parsed.Batches(var batches)
-            when batches.size() != 1 -> refused(new Refused(Errors.INVALID_RECORD, "not one batch"), release);
-            case BatchParser.Parsed.Batches(var batches) -> {
-                var batch = batches.getFirst();
-                // where records wait, their timestamp is the time at which they are due
-                boolean isWaiting = partition.topic().equals(TopicNameRules.DELAYED_RECORDS);
-                // the end of a transaction is a single record, and always accepted: others may wait for it
-                if (isWaiting
-                        && batch.recordCount() > 1
-                        && replication.delayedRecords().isFull(partition.id()))
-                    yield refused(
-                            new Refused(Errors.THROTTLING_QUOTA_EXCEEDED, "too many delayed records are cancelled"),
-                            release);
-                if (partition.config().isLogAppendTime() && !isWaiting)
-                    batch.setLogAppendTime(replication.clock().wallMs());
-                yield appendInOrder(batch, options, release);
-            }
-        };
     }
 
     /// Appends a batch that had to wait. Checks the partition again: replicas may have left the ISR since then.
@@ -182,29 +158,21 @@ final class PartitionAppender {
 
     /// Appends a valid batch that is not transactional, or whose transaction includes this partition.
     Promise<AppendResult> appendNow(RecordBatch batch, AppendOptions options, Runnable release) {
-        return options.delayed().isEmpty() && !delayedAppends.hasWaiting(batch.producerId())
-                ? appendInOrder(batch, options, release)
-                : delayedAppends.append(batch, options, release);
+        var heldBack = extensions.holdBack(batch, options, release);
+        return heldBack == null ? appendInOrder(batch, options, release, false) : heldBack;
     }
 
-    /// Whether [#appendInOrder] would append this batch now, and not refuse it or recognize it as a duplicate.
-    boolean canAppend(RecordBatch batch) {
+    @Override
+    public boolean canAppend(RecordBatch batch) {
         return log.producers().check(batch) instanceof ProducerStateTable.Check.Fresh
                 && lowestSequences.mayBeNext(batch)
                 && log.takesRecords()
                 && replication.diskQuotaRefusal(partition.topic()) == null;
     }
 
-    /// Appends a batch when all that have to be appended before it are in the log.
-    Promise<AppendResult> appendInOrder(RecordBatch batch, AppendOptions options, Runnable release) {
-        return appendInOrder(batch, options, release, false);
-    }
-
-    /// The same for a batch that may have had delayed records.
-    ///
-    /// @param isStored whether those are stored. Then there is no final error any more: the producer would use the
-    ///                 sequence numbers again for other records, which would be taken for these.
-    Promise<AppendResult> appendInOrder(RecordBatch batch, AppendOptions options, Runnable release, boolean isStored) {
+    @Override
+    public Promise<AppendResult> appendInOrder(
+            RecordBatch batch, AppendOptions options, Runnable release, boolean isStored) {
         return switch (log.producers().check(batch)) {
             case ProducerStateTable.Check.Refused(var code, var reason) -> refuseSequence(code, reason, release);
             case ProducerStateTable.Check.Duplicate original -> awaitOriginal(original, batch, options, release);
@@ -229,9 +197,9 @@ final class PartitionAppender {
     }
 
     private Promise<AppendResult> appendNew(RecordBatch batch, AppendOptions options, Runnable release) {
-        var delayed = options.delayed();
+        var withheld = options.withheld();
         // the last offsets of the batch have no record, and some consumers do not get past them
-        boolean needsMarker = !delayed.isEmpty() && delayed.getLast().offset() == batch.lastOffset();
+        boolean needsMarker = !withheld.isEmpty() && withheld.getLast().offset() == batch.lastOffset();
         lowestSequences.remove(batch.producerId());
         var offsets = appendToLog(batch, release);
         if (offsets.isEmpty() || (needsMarker && !appendMarker())) return Promise.completed(Partition.offlineRefusal());
@@ -274,9 +242,8 @@ final class PartitionAppender {
                         : new Refused(code, code.message()).afterAppend());
     }
 
-    /// `batch` is temporarily refused, so the producer will send it again. If it is the next in sequence, later
-    /// batches of the producer must not be appended before it.
-    void expectRetry(RecordBatch batch) {
+    @Override
+    public void expectRetry(RecordBatch batch) {
         boolean isNext = log.producers().check(batch) instanceof ProducerStateTable.Check.Fresh;
         if (batch.hasProducerId() && isNext) lowestSequences.onRefused(batch);
     }
@@ -320,7 +287,7 @@ final class PartitionAppender {
         try {
             int sizeBytes = batch.sizeBytes();
             var offsets = log.append(batch, partition.leadership().epoch());
-            partition.recentSelections().onAppend(batch, offsets, log.lastAppendNs());
+            extensions.onAppend(batch, offsets, log.lastAppendNs());
             partition.metrics().countBytesIn(sizeBytes);
             unwrittenBytes += sizeBytes;
             if (!isWriteScheduled) {
@@ -358,7 +325,7 @@ final class PartitionAppender {
     void refuseAll(Refused refusal) {
         releaseAll();
         validations.refuseAll(refusal);
-        delayedAppends.refuseAll(refusal);
+        extensions.refuseAll(refusal);
         transactions.refuseAll(refusal);
         lowestSequences.clear();
     }

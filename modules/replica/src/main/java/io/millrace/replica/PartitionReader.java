@@ -7,13 +7,10 @@ import io.millrace.log.index.AbortedTransaction;
 import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogReadResult;
 import io.millrace.log.read.LogSlice;
-import io.millrace.model.filter.HeaderFilter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,10 +36,6 @@ public final class PartitionReader {
     private final Partition partition;
     private final Log log;
     private final CorruptionDetector corruptionDetector;
-
-    /// The last batch that was reported as unreadable for views, so that each is reported once. The file threads
-    /// share it.
-    private final AtomicLong reportedUnreadable = new AtomicLong(-1);
 
     PartitionReader(Partition partition, Log log, CorruptionDetector corruptionDetector) {
         this.partition = partition;
@@ -107,50 +100,6 @@ public final class PartitionReader {
         } catch (IOException e) {
             return Optional.of(onReadFailure(lookup.offset(), e));
         }
-    }
-
-    /// A consumer reads through a filter. From now on, the leader selects records for it when it checks batches.
-    public void onFilteredRead(FilteredRead read) {
-        if (partition.isLeader()) partition.recentSelections().onRead(read.filter(), partition.monotonicNs());
-    }
-
-    /// Adds what is known of a slice without a look at its records: the leader remembers that for the last batches.
-    ///
-    /// @return whether that was anything; otherwise [#scan] has to look at the records
-    public boolean addKnown(FilteredRead read, LogSlice slice, FilteredRead.Limit limit) throws IOException {
-        return partition.isLeader() && read.addKnown(slice, limit, partition.recentSelections());
-    }
-
-    /// The end of the records from `offset` on of which a view certainly shows none.
-    public long endOfUnselected(HeaderFilter filter, long offset) {
-        if (!partition.isLeader()) return offset;
-        return partition
-                .recentSelections()
-                .endOfUnselected(filter, offset, partition.leadership().epoch());
-    }
-
-    /// A task that looks for matching records in a slice. It blocks, and returns the result of [FilteredRead#scan].
-    public Supplier<Errors> scan(FilteredRead read, LogSlice slice, FilteredRead.Limit limit) {
-        var scanners = partition.scanners();
-        var config = partition.config();
-        return () -> {
-            var result = read.scan(slice, limit, scanners, config);
-            var unreadable = read.unreadable();
-            if (unreadable != null) report(unreadable);
-            return result;
-        };
-    }
-
-    private void report(FilteredRead.UnreadableBatches batches) {
-        long last = batches.lastOffset();
-        if (reportedUnreadable.getAndAccumulate(last, Math::max) >= last) return;
-        LOG.warn(
-                "partition {}: views do not show {} of the batches from offset {} to {}; the last of them because {}",
-                partition,
-                batches.count(),
-                batches.firstOffset(),
-                last,
-                batches.reason());
     }
 
     /// An empty result with the current offsets, for a fetch that ran out of time before the disk was read.

@@ -217,15 +217,7 @@ final class PartitionTransactions {
         }
         // also if the marker was in the log already: then it lies before the log end offset, too
         var committed = partition.commitProgress().whenCommitted(log.endOffset(), timeoutMs);
-        if (!partition.config().hadDelays() || !mayHaveDelayedRecords(end)) return committed;
-        return committed.flatMap(
-                code -> code == Errors.NONE ? appender.delayedAppends().endTransaction(end) : Promise.completed(code));
-    }
-
-    /// Producers of older transaction versions cannot delay records. But an administrator's marker, which aborts a
-    /// transaction in this partition only, has the version 0 for all producers.
-    private static boolean mayHaveDelayedRecords(TransactionEnd end) {
-        return end.hasEpochPerTransaction() || !end.isCommit();
+        return appender.extensions().endTransaction(end, committed);
     }
 
     /// Kafka's rules for markers that are late, or sent by a coordinator that has been replaced.

@@ -17,12 +17,14 @@ public final class RecordScannerPool {
         this.decompressors = decompressors;
     }
 
-    RecordScanner take() {
+    /// An idle scanner, or a new scanner if there is none.
+    public RecordScanner take() {
         var scanner = idle.poll();
         return scanner == null ? new RecordScanner(decompressors.get()) : scanner;
     }
 
-    void giveBack(RecordScanner scanner) {
+    /// The caller does not use `scanner` any more.
+    public void giveBack(RecordScanner scanner) {
         idle.add(scanner);
     }
 }

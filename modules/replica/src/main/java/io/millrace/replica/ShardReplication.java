@@ -54,8 +54,6 @@ final class ShardReplication {
     private final UnopenedReplicas unopenedReplicas;
     private final RecordValidator recordValidator;
     private final RecordSchemas schemas;
-    private final RecentSelections.Memory selectionMemory = new RecentSelections.Memory();
-    private final DelayedRecordMemory delayedRecordMemory = new DelayedRecordMemory();
 
     /// The partitions that are being fetched.
     private final Map<Partition, FollowerState> followers = new LinkedHashMap<>();
@@ -108,16 +106,6 @@ final class ShardReplication {
         return context.codecs();
     }
 
-    /// For what views show of the last batches of all partitions.
-    RecentSelections.Memory selectionMemory() {
-        return selectionMemory;
-    }
-
-    /// For the delayed records of all partitions that are not stored yet.
-    DelayedRecordMemory delayedRecordMemory() {
-        return delayedRecordMemory;
-    }
-
     /// Checks the records of batches on this loop.
     RecordValidator recordValidator() {
         return recordValidator;
@@ -168,9 +156,9 @@ final class ShardReplication {
         return schemas;
     }
 
-    /// Where the records of producers wait that are delivered later.
-    DelayedRecords delayedRecords() {
-        return shards.get().delayedRecords();
+    /// See [Shards#setExtensions].
+    List<PartitionExtension.Factory> extensionFactories() {
+        return shards.get().extensionFactories();
     }
 
     /// The shard of this loop.

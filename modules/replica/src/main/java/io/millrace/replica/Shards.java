@@ -24,7 +24,7 @@ public final class Shards {
     private final List<Shard> all;
     private final CatchUpThrottle catchUpThrottle = new CatchUpThrottle();
 
-    private DelayedRecords delayedRecords = DelayedRecords.NONE;
+    private List<PartitionExtension.Factory> extensionFactories = List.of();
     private Function<Shard, BrokerClient> localClient = _ -> BrokerClient.NO_PEERS;
 
     /// @param all by the index of their loops
@@ -36,13 +36,14 @@ public final class Shards {
         return all;
     }
 
-    /// Sets where the records wait that are delivered later. Called once, before the loops get the first image.
-    public void setDelayedRecords(DelayedRecords delayedRecords) {
-        this.delayedRecords = delayedRecords;
+    /// Sets the extensions that every partition gets when it is opened. Called once, before the loops get the first
+    /// image.
+    public void setExtensions(List<PartitionExtension.Factory> factories) {
+        this.extensionFactories = List.copyOf(factories);
     }
 
-    DelayedRecords delayedRecords() {
-        return delayedRecords;
+    List<PartitionExtension.Factory> extensionFactories() {
+        return extensionFactories;
     }
 
     /// Sets the in-process client of each loop, with which this node sends requests to itself. Called once, before the

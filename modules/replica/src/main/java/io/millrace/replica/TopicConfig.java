@@ -24,7 +24,7 @@ import java.util.Map;
 /// @param schemaValidation  what the leader checks with the schemas of the records
 /// @param consumers         the groups whose consumption deletes records (`retention.consumers`); empty for
 ///                          none, and if the topic is compacted
-record TopicConfig(
+public record TopicConfig(
         LogConfig log,
         int codec,
         int codecLevel,
@@ -83,7 +83,7 @@ record TopicConfig(
     }
 
     /// Whether producers may delay records.
-    boolean allowsDelays() {
+    public boolean allowsDelays() {
         return delayMs != NO_DELAYS;
     }
 

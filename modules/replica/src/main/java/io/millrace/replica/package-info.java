@@ -13,8 +13,7 @@
 ///
 /// - One partition: [Partition], [PartitionAppender], [AppendOptions], [PartitionTransactions], [PartitionReader],
 ///   [PartitionMaintenance], [PartitionMetrics]
-/// - Records that are delivered later: [DelayedAppends], [DelayedRecords]
-/// - Views: [FilteredRead], [RecentSelections]
+/// - Features that take part in appends: [PartitionExtension], which `replica.view` and `queue.delay` implement
 /// - The partitions of one event loop: [Shard], [Shards], [PerShard], [LocalPartitions], [PartitionSlot],
 ///   [PartitionLifecycle], [ShardContext], [ShardReplication], [MovedReplicaDeletion], [DirectoryMoves]
 /// - Leading: [ReplicaRole], [PartitionLeadership], [LeaderState], [ReplicaProgress], [IsrUpdater]

@@ -2,9 +2,10 @@ package io.millrace.request;
 
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
-import io.millrace.replica.FilteredRead;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
+import io.millrace.replica.view.FilteredRead;
+import io.millrace.replica.view.PartitionViews;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
@@ -57,7 +58,7 @@ public final class ViewRead {
             Runnable beforeScan) {
         steps++;
         try {
-            if (partition.reader().addKnown(records, slice, limit)) {
+            if (PartitionViews.of(partition).addKnown(records, slice, limit)) {
                 records.finishStep(slice);
                 return Optional.of(Promise.completed(Errors.NONE));
             }
@@ -67,7 +68,7 @@ public final class ViewRead {
             return Optional.of(Promise.completed(Errors.KAFKA_STORAGE_ERROR));
         }
         beforeScan.run();
-        var scan = partition.reader().scan(records, slice, limit);
+        var scan = PartitionViews.of(partition).scan(records, slice, limit);
         var scanning = coldReads.run(owner, scan, Errors.UNKNOWN_SERVER_ERROR);
         if (scanning.isEmpty()) slice.fileSlice().release();
         return scanning.map(done -> done.map(code -> {
@@ -89,7 +90,7 @@ public final class ViewRead {
     /// Whether the view shows none of the new records. Then the fetch waits on; its last read finds out how far the
     /// consumer is.
     public boolean hasNothingNew(Partition partition) {
-        unselectedEnd = partition.reader().endOfUnselected(records.filter(), unselectedEnd);
+        unselectedEnd = PartitionViews.of(partition).endOfUnselected(records.filter(), unselectedEnd);
         return unselectedEnd >= partition.highWatermark() && partition.isLeader();
     }
 }

@@ -4,11 +4,12 @@ import io.millrace.broker.fetch.FetchSession.Position;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
 import io.millrace.log.read.ColdLookup;
 import io.millrace.model.Promise;
-import io.millrace.replica.FilteredRead;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
+import io.millrace.replica.view.FilteredRead;
+import io.millrace.replica.view.PartitionViews;
 import io.millrace.request.ColdReads;
 import io.millrace.request.ViewRead;
 import java.util.Optional;
@@ -234,7 +235,7 @@ final class PartitionFetch {
     /// Looks for records of a view. Reads on as long as there are few.
     private Promise<Boolean> readView(
             ViewRead view, Partition partition, ReadOptions options, int maxBytes, int lookups) {
-        partition.reader().onFilteredRead(view.records());
+        PartitionViews.of(partition).onRead(view.records());
         long offset = view.records().nextOffset();
         // the epoch belongs to the record before the requested offset
         var context = offset == requested.fetchOffset() ? readContext : readContext.withoutLastEpoch();

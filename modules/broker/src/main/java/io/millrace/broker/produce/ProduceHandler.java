@@ -4,6 +4,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.record.DelayProducers;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.queue.delay.DelayedAppends;
 import io.millrace.replica.AppendOptions;
 import io.millrace.replica.AppendResult;
 import io.millrace.replica.AppendResult.Appended;
@@ -218,7 +219,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
             return Promise.completed(refused(Errors.UNSUPPORTED_COMPRESSION_TYPE, release));
         }
         return request.isFromNode() && areDelayed(partition, records)
-                ? partition.appendDelayed(records, options, release)
+                ? DelayedAppends.of(partition).appendFromNode(records, options, release)
                 : partition.append(records, options, release);
     }
 

@@ -15,6 +15,7 @@ import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
@@ -26,8 +27,10 @@ import io.millrace.replica.AppendResult.Appended;
 import io.millrace.replica.AppendResult.Refused;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
+import io.millrace.replica.Shard;
 import io.millrace.replica.TransactionEnd;
 import io.millrace.replica.TransactionVerifier;
+import io.millrace.replica.view.PartitionViews;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ColdReads;
 import io.millrace.request.ConnectionState;
@@ -91,6 +94,9 @@ class DelayRuntimeTest {
     @BeforeEach
     void begin() throws IOException {
         fixture = new BrokerFixture(dir, 2);
+        fixture.shards.setExtensions(List.of(
+                PartitionViews.factory(fixture.shardContext, fixture.shards),
+                DelayedAppends.factory(fixture.shardContext, fixture.shards, new OfCurrentRuntime())));
         setLevel(ClusterLevel.NEWEST);
         fixture.createOrders(1, "delivery.delay", "on");
         fixture.create("__delayed_records", DELAYED, 2);
@@ -118,6 +124,25 @@ class DelayRuntimeTest {
     private void restart() {
         fixture.shards.all().forEach(delivery::close);
         start();
+    }
+
+    /// The partitions stay open when the runtime is replaced.
+    private final class OfCurrentRuntime implements DelayedRecords {
+
+        @Override
+        public Promise<Errors> store(Shard caller, PartitionId target, RecordBatch batch, List<LogRecord> records) {
+            return delivery.delayedRecords().store(caller, target, batch, records);
+        }
+
+        @Override
+        public Promise<Errors> endTransaction(Shard caller, PartitionId target, TransactionEnd end) {
+            return delivery.delayedRecords().endTransaction(caller, target, end);
+        }
+
+        @Override
+        public boolean isFull(PartitionId log) {
+            return delivery.delayedRecords().isFull(log);
+        }
     }
 
     /// Loses some requests and some responses, and delays the others.

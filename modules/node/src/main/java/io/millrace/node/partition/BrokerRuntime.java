@@ -24,6 +24,7 @@ import io.millrace.replica.CompactionScheduler;
 import io.millrace.replica.ScrubScheduler;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.replica.view.PartitionViews;
 import io.millrace.request.DiskUsage;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.NodeSettingsCheck;
@@ -101,6 +102,7 @@ public record BrokerRuntime(
         var transactions = new TransactionCoordinator(context, shards, config.transactions());
         var shares = new ShareCoordinator(context, shards, config.shares());
         var delays = new DelayRuntime(context, shards, quorum, configs, config.idGenerator());
+        shards.setExtensions(List.of(PartitionViews.factory(context, shards), delays.extensionFactory()));
         var groups = new GroupCoordinator(context, shards, config.groups(), shares.stateStore());
         var apis = new ApiTable(new BrokerContext(
                 context,

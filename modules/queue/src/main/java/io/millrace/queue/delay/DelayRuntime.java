@@ -2,6 +2,7 @@ package io.millrace.queue.delay;
 
 import io.millrace.model.PartitionId;
 import io.millrace.quorum.Quorum;
+import io.millrace.replica.PartitionExtension;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
@@ -18,7 +19,9 @@ import org.apache.kafka.common.Uuid;
 /// loop.
 public final class DelayRuntime {
 
+    private final ShardContext context;
     private final Shards shards;
+    private final DelayedRecords delayedRecords;
 
     /// What is stored must not wait for what is delivered.
     private final PerShard<BrokerClients> storeClients;
@@ -28,18 +31,19 @@ public final class DelayRuntime {
 
     public DelayRuntime(
             ShardContext context, Shards shards, Quorum quorum, EffectiveConfig configs, Supplier<Uuid> newIds) {
+        this.context = context;
         this.shards = shards;
         this.storeClients = BrokerClients.perShard(context, shards, "delayed records");
         this.deliveryClients = BrokerClients.perShard(context, shards, "records that are due");
         var batches = new DelayBatches(context);
         var writer = new DueBatchWriter(deliveryClients::of, batches, context.metrics());
         this.queues = new PerShard<>(shards, shard -> new DelayQueues(shard, shards, context, writer));
-        shards.setDelayedRecords(new DelayedRecordWriter(
+        this.delayedRecords = new DelayedRecordWriter(
                 new AutoTopicCreator(quorum, shards, configs, newIds),
                 storeClients::of,
                 batches,
                 context.clock(),
-                this::isFull));
+                this::isFull);
         context.metrics()
                 .gauge(
                         "millrace_delayed_records",
@@ -50,6 +54,15 @@ public final class DelayRuntime {
                         "millrace_delayed_records_overdue_seconds",
                         "For how long the first record has been due that this node has not delivered yet",
                         () -> ofQueues(DelayQueue::overdueMs).max().orElse(0) / 1_000);
+    }
+
+    /// Creates the extension with which partitions hand their delayed records to this runtime.
+    public PartitionExtension.Factory extensionFactory() {
+        return DelayedAppends.factory(context, shards, delayedRecords);
+    }
+
+    DelayedRecords delayedRecords() {
+        return delayedRecords;
     }
 
     private LongStream ofQueues(ToLongFunction<DelayQueue> value) {

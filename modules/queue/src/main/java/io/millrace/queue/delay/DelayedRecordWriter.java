@@ -11,7 +11,6 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.replica.DelayedRecords;
 import io.millrace.replica.Shard;
 import io.millrace.replica.TransactionEnd;
 import io.millrace.request.AutoTopicCreator;

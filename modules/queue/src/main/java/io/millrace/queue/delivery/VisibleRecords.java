@@ -4,10 +4,11 @@ import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.replica.FilteredRead;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.Shard;
+import io.millrace.replica.view.FilteredRead;
+import io.millrace.replica.view.PartitionViews;
 import io.millrace.request.ViewRead;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -117,7 +118,7 @@ final class VisibleRecords {
                 case SliceReader.Result.Found(var slice) -> new InFile(slice);
             });
         var selected = new FilteredRead(filter, offset);
-        partition.reader().onFilteredRead(selected);
+        PartitionViews.of(partition).onRead(selected);
         var limit = new FilteredRead.Limit(maxBytes, true);
         return select(new ViewRead(selected), offset, limit, 1);
     }
@@ -162,6 +163,6 @@ final class VisibleRecords {
 
     /// Whether there is certainly nothing for the group between these offsets.
     boolean isNothingBetween(long offset, long end) {
-        return filter != null && partition.reader().endOfUnselected(filter, offset) >= end;
+        return filter != null && PartitionViews.of(partition).endOfUnselected(filter, offset) >= end;
     }
 }

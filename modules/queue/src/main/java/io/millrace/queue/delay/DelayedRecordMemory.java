@@ -1,4 +1,4 @@
-package io.millrace.replica;
+package io.millrace.queue.delay;
 
 import io.millrace.model.record.LogRecord;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.millrace.replica;
+package io.millrace.replica.view;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

@@ -1,4 +1,4 @@
-package io.millrace.replica;
+package io.millrace.queue.delay;
 
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.DueTime;
@@ -8,6 +8,8 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.replica.AppendResult.RecordError;
 import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.BatchCodecs;
+import io.millrace.replica.BatchValidator;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -38,12 +40,14 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     }
 
     /// @return the batch without its delayed records, or why it is refused
-    static BatchValidator.Result select(RecordBatch batch, BatchCodecs codecs, long defaultDelayMs, long nowMs) {
+    static BatchValidator.Result select(
+            BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs) {
+        var batch = valid.batch();
         var selection = new DelayedRecordSelection(batch.isTransactional(), defaultDelayMs, nowMs);
         try {
             codecs.reader().read(batch, selection);
             if (!selection.errors.isEmpty()) return selection.invalid();
-            if (selection.delayed.isEmpty()) return new BatchValidator.Valid(batch);
+            if (selection.delayed.isEmpty()) return valid;
             var rest = selection.kept.isEmpty()
                     ? batch.withoutRecords()
                     : codecs.filter().filter(batch, selection.kept, BatchFilter.NO_DELETE_HORIZON);

@@ -1,32 +1,16 @@
-package io.millrace.replica;
+package io.millrace.queue.delay;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.replica.Shard;
+import io.millrace.replica.TransactionEnd;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Keeps the records that are delivered later, until they are due. Promises complete on the loop of the caller.
-public interface DelayedRecords {
-
-    /// For a node that keeps none.
-    DelayedRecords NONE = new DelayedRecords() {
-        @Override
-        public Promise<Errors> store(Shard caller, PartitionId target, RecordBatch batch, List<LogRecord> records) {
-            return Promise.completed(Errors.NOT_ENOUGH_REPLICAS);
-        }
-
-        @Override
-        public Promise<Errors> endTransaction(Shard caller, PartitionId target, TransactionEnd end) {
-            return Promise.completed(Errors.NONE);
-        }
-
-        @Override
-        public boolean isFull(PartitionId log) {
-            return false;
-        }
-    };
+interface DelayedRecords {
 
     /// Stores records. Storing them again does no harm if they have a producer id.
     ///

@@ -1,4 +1,4 @@
-package io.millrace.replica;
+package io.millrace.replica.view;
 
 import io.millrace.disk.FileSlice;
 import io.millrace.log.read.LogSlice;
@@ -10,6 +10,8 @@ import io.millrace.model.record.RecordScanner;
 import io.millrace.model.record.RecordSelector;
 import io.millrace.model.record.Selection;
 import io.millrace.model.record.TransactionMarker;
+import io.millrace.replica.RecordScannerPool;
+import io.millrace.replica.TopicConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.millrace.replica;
+package io.millrace.replica.view;
 
 import io.millrace.model.OffsetRange;
 import io.millrace.model.filter.HeaderFilter;

@@ -1,0 +1,270 @@
+package io.millrace.queue.delay;
+
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Promise;
+import io.millrace.model.record.BatchParser;
+import io.millrace.model.record.BatchParser.Parsed;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.replica.AppendOptions;
+import io.millrace.replica.AppendResult;
+import io.millrace.replica.AppendResult.Refused;
+import io.millrace.replica.BatchValidator;
+import io.millrace.replica.BatchValidator.Valid;
+import io.millrace.replica.Partition;
+import io.millrace.replica.PartitionExtension;
+import io.millrace.replica.PerShard;
+import io.millrace.replica.ShardContext;
+import io.millrace.replica.Shards;
+import io.millrace.replica.TopicConfig;
+import io.millrace.replica.TransactionEnd;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The batches of a partition that had records to be delivered later, and those that their producers have sent after
+/// them. Belongs to the partition's loop.
+///
+/// The delayed records are stored elsewhere ([DelayedRecords]). Only then the rest of their batch is appended,
+/// which may be nothing but its offsets and sequence numbers. So an acknowledged record is in one of the two
+/// places, and if the leader fails in between, the producer sends the batch again.
+///
+/// What holds after every method:
+/// 1. The batches of a producer are appended in the order of their arrival. Producers without an id count as one,
+///    since they cannot be told apart.
+/// 2. Records are stored only if the batch can be appended next. So what is stored has the sequence numbers that
+///    the producer will use if it sends the batch again.
+///
+/// Its size is limited by the memory for requests, which the batches hold until they are appended or refused, and by
+/// [DelayedRecordMemory].
+public final class DelayedAppends implements PartitionExtension {
+
+    private record Entry(RecordBatch batch, AppendOptions options, Runnable release, Promise<AppendResult> promise) {}
+
+    /// The batches of one producer that wait.
+    private static final class Queue {
+
+        private final long producerId;
+        private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+
+        /// Whether the delayed records of the first entry are being stored.
+        private boolean isStoring;
+
+        private Queue(long producerId) {
+            this.producerId = producerId;
+        }
+    }
+
+    private final Host host;
+    private final Partition partition;
+    private final ShardContext context;
+    private final DelayedRecords delayedRecords;
+    private final DelayedRecordMemory memory;
+
+    /// By producer id. None is empty.
+    private final Map<Long, Queue> queues = new LinkedHashMap<>();
+
+    /// For each producer whose records are being stored, completes when that is done, also if they were refused in the
+    /// meantime.
+    private final Map<Long, Promise<Boolean>> stores = new HashMap<>();
+
+    private DelayedAppends(Host host, ShardContext context, DelayedRecords delayedRecords, DelayedRecordMemory memory) {
+        this.host = host;
+        this.partition = host.partition();
+        this.context = context;
+        this.delayedRecords = delayedRecords;
+        this.memory = memory;
+    }
+
+    /// Creates this extension for the partitions of a node. The partitions of a shard share their memory limit.
+    static Factory factory(ShardContext context, Shards shards, DelayedRecords delayedRecords) {
+        var memory = new PerShard<>(shards, _ -> new DelayedRecordMemory());
+        return host -> new DelayedAppends(host, context, delayedRecords, memory.of(host.shard()));
+    }
+
+    /// The extension of this partition.
+    public static DelayedAppends of(Partition partition) {
+        return partition.extension(DelayedAppends.class);
+    }
+
+    @Override
+    public BatchValidator.Result withhold(Valid valid, TopicConfig config, long nowMs) {
+        return config.allowsDelays()
+                ? DelayedRecordSelection.select(valid, context.codecs(), config.delayMs(), nowMs)
+                : valid;
+    }
+
+    /// The delayed records take memory until the bytes of the request are released.
+    @Override
+    public Promise<AppendResult> appendWithheld(Valid valid, AppendOptions options, Runnable release) {
+        long bytes = DelayedRecordMemory.sizeOf(valid.withheld());
+        if (!memory.reserve(bytes)) {
+            host.expectRetry(valid.batch());
+            return refused(
+                    new Refused(Errors.NOT_ENOUGH_REPLICAS, "too many delayed records wait to be stored"), release);
+        }
+        return host.appendValid(valid.batch(), options.withWithheld(valid.withheld()), () -> {
+            memory.release(bytes);
+            release.run();
+        });
+    }
+
+    /// A batch waits if it had delayed records, or if an earlier batch of its producer waits.
+    @Override
+    public @Nullable Promise<AppendResult> holdBack(RecordBatch batch, AppendOptions options, Runnable release) {
+        boolean hasWaiting = !queues.isEmpty() && queues.containsKey(batch.producerId());
+        if (options.withheld().isEmpty() && !hasWaiting) return null;
+        var entry = new Entry(batch, options, release, new Promise<>());
+        var queue = queues.computeIfAbsent(batch.producerId(), Queue::new);
+        queue.entries.addLast(entry);
+        appendNext(queue);
+        return entry.promise();
+    }
+
+    private void appendNext(Queue queue) {
+        while (!queue.isStoring && !queue.entries.isEmpty()) {
+            var first = queue.entries.getFirst();
+            boolean mustStore = !first.options().withheld().isEmpty()
+                    && host.appendRefusal(first.options().acks()) == null
+                    && host.canAppend(first.batch())
+                    && !isOfOldProducer(first);
+            if (mustStore) store(queue, first);
+            else {
+                removeFirst(queue);
+                appendOrRefuse(first).thenAccept(first.promise()::complete);
+            }
+        }
+    }
+
+    private void removeFirst(Queue queue) {
+        queue.entries.removeFirst();
+        if (queue.entries.isEmpty()) queues.remove(queue.producerId, queue);
+    }
+
+    /// The outcome of a transaction is assigned to its records by the epoch of the producer, which older producers
+    /// keep from one transaction to the next.
+    private static boolean isOfOldProducer(Entry entry) {
+        return entry.batch().isTransactional() && !entry.options().verifier().hasEpochPerTransaction();
+    }
+
+    private Promise<AppendResult> appendOrRefuse(Entry entry) {
+        boolean isRefused = !entry.options().withheld().isEmpty() && isOfOldProducer(entry);
+        return isRefused
+                ? refused(
+                        new Refused(
+                                Errors.INVALID_RECORD,
+                                "records in transactions can be delayed only by producers with transaction version 2"),
+                        entry.release())
+                : append(entry, false);
+    }
+
+    /// Checks the partition again: replicas may have left the ISR while the batch has waited.
+    private Promise<AppendResult> append(Entry entry, boolean isStored) {
+        var refusal = host.appendRefusal(entry.options().acks());
+        if (refusal == null) return host.appendInOrder(entry.batch(), entry.options(), entry.release(), isStored);
+        host.expectRetry(entry.batch());
+        return refused(refusal, entry.release());
+    }
+
+    private void store(Queue queue, Entry entry) {
+        queue.isStoring = true;
+        var done = new Promise<Boolean>();
+        stores.put(queue.producerId, done);
+        delayedRecords
+                .store(
+                        host.shard(),
+                        partition.id(),
+                        entry.batch(),
+                        entry.options().withheld())
+                .thenAccept(code -> {
+                    stores.remove(queue.producerId, done);
+                    if (queue.isStoring) {
+                        queue.isStoring = false;
+                        removeFirst(queue);
+                        onStored(entry, code).thenAccept(entry.promise()::complete);
+                    }
+                    done.complete(true);
+                    appendNext(queue);
+                });
+    }
+
+    private Promise<AppendResult> onStored(Entry entry, Errors code) {
+        if (code == Errors.NONE) return append(entry, true);
+        host.expectRetry(entry.batch());
+        return refused(
+                new Refused(Errors.NOT_ENOUGH_REPLICAS, "delayed records cannot be stored now: " + code.message()),
+                entry.release());
+    }
+
+    /// When the marker is committed in this partition, the delayed records of the transaction get the same outcome.
+    /// The result is `NONE` when that is committed, too.
+    @Override
+    public Promise<Errors> endTransaction(TransactionEnd end, Promise<Errors> committed) {
+        if (!host.config().hadDelays() || !mayHaveDelayedRecords(end)) return committed;
+        return committed.flatMap(code -> code == Errors.NONE ? storeOutcome(end) : Promise.completed(code));
+    }
+
+    /// Producers of older transaction versions cannot delay records. But an administrator's marker, which aborts a
+    /// transaction in this partition only, has the version 0 for all producers.
+    private static boolean mayHaveDelayedRecords(TransactionEnd end) {
+        return end.hasEpochPerTransaction() || !end.isCommit();
+    }
+
+    private Promise<Errors> storeOutcome(TransactionEnd end) {
+        return stores.getOrDefault(end.producerId(), Promise.completed(true))
+                .flatMap(_ -> delayedRecords.endTransaction(host.shard(), partition.id(), end));
+    }
+
+    /// Appends a batch that a node sends: delayed records for the log in which they wait, or records that are due.
+    /// They were validated when their producer sent them. Otherwise like [Partition#append].
+    public Promise<AppendResult> appendFromNode(ByteBuffer records, AppendOptions options, Runnable release) {
+        var parsed = BatchParser.parse(records);
+        var refusal = host.appendRefusal(options.acks());
+        if (refusal != null) {
+            if (partition.isLeader() && parsed instanceof Parsed.Batches(var batches))
+                batches.forEach(host::expectRetry);
+            return refused(refusal, release);
+        }
+        return switch (parsed) {
+            case Parsed.Malformed(var code, var reason) -> refused(new Refused(code, reason), release);
+            case Parsed.Batches(var batches)
+            when batches.size() != 1 -> refused(new Refused(Errors.INVALID_RECORD, "not one batch"), release);
+            case Parsed.Batches(var batches) -> appendFromNode(batches.getFirst(), options, release);
+        };
+    }
+
+    private Promise<AppendResult> appendFromNode(RecordBatch batch, AppendOptions options, Runnable release) {
+        boolean isWaiting = partition.topic().equals(TopicNameRules.DELAYED_RECORDS);
+        // the end of a transaction is a single record, and always accepted: others may wait for it
+        if (isWaiting && batch.recordCount() > 1 && delayedRecords.isFull(partition.id())) {
+            return refused(
+                    new Refused(Errors.THROTTLING_QUOTA_EXCEEDED, "too many delayed records are cancelled"), release);
+        }
+        // where records wait, their timestamp is the time at which they are due
+        if (host.config().isLogAppendTime() && !isWaiting)
+            batch.setLogAppendTime(context.clock().wallMs());
+        return host.appendInOrder(batch, options, release, false);
+    }
+
+    private static Promise<AppendResult> refused(Refused refusal, Runnable release) {
+        release.run();
+        return Promise.completed(refusal);
+    }
+
+    @Override
+    public void refuseAll(Refused refusal) {
+        var refused = List.copyOf(queues.values());
+        queues.clear();
+        for (var queue : refused) {
+            queue.isStoring = false;
+            for (var entry = queue.entries.pollFirst(); entry != null; entry = queue.entries.pollFirst()) {
+                entry.release().run();
+                entry.promise().complete(refusal);
+            }
+        }
+    }
+}
