@@ -7,13 +7,13 @@ import io.millrace.sim.scenario.Mutation.Operator.ReturnConstant;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import io.millrace.sim.scenario.Mutation.Operator.SetParameter;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that [io.millrace.sim.cluster.ClusterSimulation] must detect. Many are bugs that other systems had.
+@Tag("nightly")
 class ClusterMutationTest {
-
-    private static final int SEEDS = 1_000;
 
     static List<Mutation> clusterMutations() {
         return List.of(
@@ -355,6 +355,6 @@ class ClusterMutationTest {
     @ParameterizedTest
     @MethodSource({"clusterMutations", "groupMutations", "transactionMutations"})
     void clusterSimulationDetects(Mutation mutation) throws ReflectiveOperationException {
-        MutationTest.assertDetected(Scenario.DAYS, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.DAYS, mutation);
     }
 }

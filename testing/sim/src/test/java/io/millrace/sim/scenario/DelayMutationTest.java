@@ -3,13 +3,13 @@ package io.millrace.sim.scenario;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnConstant;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while clients write delayed records.
+@Tag("nightly")
 class DelayMutationTest {
-
-    private static final int SEEDS = 20;
 
     static List<Mutation> mutations() {
         return List.of(
@@ -46,6 +46,6 @@ class DelayMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void theSimulationDetects(Mutation mutation) throws ReflectiveOperationException {
-        MutationTest.assertDetected(Scenario.DELAYS, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.DELAYS, mutation);
     }
 }

@@ -4,13 +4,13 @@ import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
 import io.millrace.sim.scenario.Mutation.Operator.RemoveCall;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the cluster simulation has to detect when nodes have two disks.
+@Tag("nightly")
 class DiskMutationTest {
-
-    private static final int SEEDS = 40;
 
     static List<Mutation> diskMutations() {
         return List.of(
@@ -47,6 +47,6 @@ class DiskMutationTest {
     @ParameterizedTest
     @MethodSource("diskMutations")
     void diskSimulationDetects(Mutation mutation) throws ReflectiveOperationException {
-        MutationTest.assertDetected(Scenario.DISKS, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.DISKS, mutation);
     }
 }

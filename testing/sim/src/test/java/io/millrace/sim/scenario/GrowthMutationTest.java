@@ -3,13 +3,13 @@ package io.millrace.sim.scenario;
 import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations of the balancing that the simulation of a growing cluster must detect.
+@Tag("nightly")
 class GrowthMutationTest {
-
-    private static final int SEEDS = 20;
 
     static List<Mutation> mutations() {
         return List.of(
@@ -39,6 +39,6 @@ class GrowthMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void aGrowingClusterDetects(Mutation mutation) throws ReflectiveOperationException {
-        MutationTest.assertDetected(Scenario.GROWTH, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.GROWTH, mutation);
     }
 }

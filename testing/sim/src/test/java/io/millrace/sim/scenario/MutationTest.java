@@ -1,22 +1,18 @@
 package io.millrace.sim.scenario;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import io.millrace.sim.scenario.Mutation.Operator.CallInstead;
 import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
 import io.millrace.sim.scenario.Mutation.Operator.RemoveCall;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import io.millrace.sim.scenario.Mutation.Operator.SetParameter;
 import java.util.List;
-import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests the scenarios themselves: they must detect every one of these mutations of the product.
+@Tag("nightly")
 class MutationTest {
-
-    /// Several times as many as the mutation that is hardest to detect needs; most need a few dozen.
-    private static final int SEEDS = 20_000;
 
     static List<Mutation> crashMutations() {
         return List.of(
@@ -389,40 +385,24 @@ class MutationTest {
     @ParameterizedTest
     @MethodSource("replicationMutations")
     void replicationScenarioDetects(Mutation mutation) throws ReflectiveOperationException {
-        assertDetected(Scenario.REPLICATION, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.REPLICATION, mutation);
     }
 
     @ParameterizedTest
     @MethodSource("crashMutations")
     void crashScenarioDetects(Mutation mutation) throws ReflectiveOperationException {
-        assertDetected(Scenario.CRASHES, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.CRASHES, mutation);
     }
 
     @ParameterizedTest
     @MethodSource("retryMutations")
     void retryScenarioDetects(Mutation mutation) throws ReflectiveOperationException {
-        assertDetected(Scenario.RETRIES, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.RETRIES, mutation);
     }
 
     @ParameterizedTest
     @MethodSource("compactionMutations")
     void compactionScenarioDetects(Mutation mutation) throws ReflectiveOperationException {
-        assertDetected(Scenario.COMPACTIONS, mutation, SEEDS);
-    }
-
-    static void assertDetected(Scenario scenario, Mutation mutation, int seeds) throws ReflectiveOperationException {
-        var run = new MutatingClassLoader(mutation).seeds(scenario);
-        if (mutation.isDetectedBy(run.apply(mutation.seed()))) return;
-        var others = new TreeSet<String>();
-        for (long seed = 1; seed <= seeds; seed++) {
-            var violation = run.apply(seed);
-            if (mutation.isDetectedBy(violation)) {
-                System.out.printf("%s: use seed %d, which detects it: %s%n", mutation, seed, violation);
-                return;
-            }
-            others.add(violation.split(":", 2)[0]);
-        }
-        fail("%s (%s) is not detected by %d seeds, which violate %s"
-                .formatted(mutation, mutation.invariants(), seeds, others));
+        MutationCheck.assertDetected(Scenario.COMPACTIONS, mutation);
     }
 }

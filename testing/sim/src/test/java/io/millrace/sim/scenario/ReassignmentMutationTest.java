@@ -2,14 +2,13 @@ package io.millrace.sim.scenario;
 
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Checks that the simulation in which partitions move detects defects in that; see [ClusterMutationTest].
+@Tag("nightly")
 class ReassignmentMutationTest {
-
-    /// The number of seeds that are tried when the given one does not detect a mutation.
-    private static final int SEEDS = 12;
 
     static List<Mutation> reassignmentMutations() {
         return List.of(
@@ -46,6 +45,6 @@ class ReassignmentMutationTest {
     @ParameterizedTest
     @MethodSource("reassignmentMutations")
     void theSimulationDetects(Mutation mutation) throws ReflectiveOperationException {
-        MutationTest.assertDetected(Scenario.REASSIGNMENTS, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.REASSIGNMENTS, mutation);
     }
 }

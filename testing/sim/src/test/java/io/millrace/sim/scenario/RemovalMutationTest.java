@@ -4,13 +4,13 @@ import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
 import io.millrace.sim.scenario.Mutation.Operator.RemoveCall;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while nodes are cordoned, replaced and removed.
+@Tag("nightly")
 class RemovalMutationTest {
-
-    private static final int SEEDS = 20;
 
     static List<Mutation> mutations() {
         return List.of(
@@ -47,6 +47,6 @@ class RemovalMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void theSimulationDetects(Mutation mutation) throws ReflectiveOperationException {
-        MutationTest.assertDetected(Scenario.REMOVALS, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.REMOVALS, mutation);
     }
 }

@@ -6,13 +6,13 @@ import io.millrace.sim.scenario.Mutation.Operator.RemoveCall;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import io.millrace.sim.scenario.Mutation.Operator.SetParameter;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Mutations that the simulation must detect while share groups process records.
+@Tag("nightly")
 class ShareGroupMutationTest {
-
-    private static final int SEEDS = 20;
 
     static List<Mutation> mutations() {
         return List.of(
@@ -77,6 +77,6 @@ class ShareGroupMutationTest {
     @ParameterizedTest
     @MethodSource("mutations")
     void theSimulationDetects(Mutation mutation) throws ReflectiveOperationException {
-        MutationTest.assertDetected(Scenario.SHARES, mutation, SEEDS);
+        MutationCheck.assertDetected(Scenario.SHARES, mutation);
     }
 }
