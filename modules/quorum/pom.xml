@@ -34,7 +34,7 @@
           <execution>
             <goals><goal>test-jar</goal></goals>
             <configuration>
-              <excludes><exclude>tinylog.properties</exclude></excludes>
+              <excludes><exclude>*.properties</exclude></excludes>
               <!-- Also a build without tests, which is what bin/millrace makes, must find the artifact. -->
               <skip>false</skip>
             </configuration>

@@ -300,7 +300,13 @@ class SchemaRegistryTest {
     void aRequestComparesALimitedAmountOfText() {
         String schema = "{\"type\":\"fixed\",\"name\":\"F\",\"size\":1,\"doc\":\"%s\"}";
         String doc = "x".repeat(900_000);
-        for (int i = 0; i < 60; i++) client.register("a", schema.formatted(doc + i));
+        client.send("PUT", "/config/a", "{\"compatibility\":\"NONE\"}");
+        for (int i = 0; i < 60; i++) {
+            // with metadata of its own, a version is not parsed again to find out whether it is the same as the next
+            String metadata = "{\"metadata\":{\"properties\":{\"n\":\"" + i + "\"}},";
+            String body = metadata + request(schema.formatted(doc + i)).substring(1);
+            assertEquals(0, client.errorCode("POST", "/subjects/a/versions", body));
+        }
         client.send("PUT", "/config/a", "{\"compatibility\":\"FULL_TRANSITIVE\"}");
         assertEquals(409, client.errorCode("POST", "/subjects/a/versions", request(schema.formatted(doc))));
         client.send("PUT", "/config/a", "{\"compatibility\":\"FULL\"}");
