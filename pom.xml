@@ -65,7 +65,14 @@
     <junit.version>6.1.3</junit.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <argLine></argLine>
+    <palantir-java-format.version>2.103.0</palantir-java-format.version>
+    <!-- The quick tier of tests; the profiles full and nightly are the others (HACKING.md). -->
+    <tests.tier>quick</tests.tier>
+    <excludedGroups>full | nightly</excludedGroups>
+    <sim.seeds.percent>10</sim.seeds.percent>
+    <!-- Most test JVMs run for seconds: optimising their code takes longer than it saves. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms400m</argLine>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencyManagement>
@@ -141,6 +148,8 @@
     </pluginManagement>
     <plugins>
       <plugin>
+        <!-- It is not marked as thread-safe, and .mvn/jvm.config hides the warning that each module would get: it
+             writes its cache of JDKs for this pom, before any module starts. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
@@ -156,32 +165,11 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <fork>true</fork>
+          <proc>none</proc>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-classfile</arg>
+            <arg>-Xlint:all,-classfile,-path</arg>
             <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-            <!-- Each run of javac is short: optimising its code takes longer than it saves. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
@@ -193,37 +181,64 @@
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
+      <plugin>
+        <!-- mvn spotless:apply, with Maven itself on JDK 25. The module lint checks the format. -->
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.11.0</version>
+        <configuration>
+          <java>
+            <includes><include>src/**/*.java</include></includes>
+            <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
+            <removeUnusedImports/>
+          </java>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- The formatter runs inside Maven's own JVM and must parse Java 25: it joins when Maven itself runs on 25. -->
-      <id>formatter</id>
-      <activation><jdk>[25,)</jdk></activation>
+      <!-- Adds linter, null checks and format, and the scenarios with other clients and the browser. -->
+      <id>full</id>
+      <properties>
+        <tests.tier>full</tests.tier>
+        <excludedGroups>nightly</excludedGroups>
+        <sim.seeds.percent>30</sim.seeds.percent>
+      </properties>
+      <modules><module>testing/lint</module></modules>
+    </profile>
+    <profile>
+      <!-- Adds mutations, all seeds, all versions of librdkafka, packages and system tests. -->
+      <id>nightly</id>
+      <properties>
+        <tests.tier>nightly</tests.tier>
+        <excludedGroups></excludedGroups>
+        <sim.seeds.percent>300</sim.seeds.percent>
+      </properties>
+      <modules><module>testing/lint</module></modules>
+    </profile>
+    <profile>
+      <!-- Tests that do not run are not compiled either. -->
+      <id>without-tests</id>
+      <activation><property><name>skipTests</name><value>true</value></property></activation>
+      <properties><maven.test.skip>true</maven.test.skip></properties>
+    </profile>
+    <profile>
+      <!-- Maven on another JDK starts javac 25 for each module. Such a run is short, so optimising does not pay. -->
+      <id>forked-compiler</id>
+      <activation><jdk>!25</jdk></activation>
       <build>
         <plugins>
           <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <java>
-                <includes>
-                  <include>src/main/java/**/*.java</include>
-                  <include>src/test/**/*.java</include>
-                  <include>examples/*.java</include>
-                </includes>
-                <palantirJavaFormat><version>2.103.0</version></palantirJavaFormat>
-                <removeUnusedImports/>
-              </java>
+              <compilerArgs combine.children="append">
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-Xms400m</arg>
+              </compilerArgs>
             </configuration>
-            <executions>
-              <execution>
-                <phase>process-sources</phase>
-                <goals><goal>check</goal></goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

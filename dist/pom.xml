@@ -88,12 +88,19 @@
                   <fileset dir="${project.basedir}/.." includes="LICENSE,NOTICE,docs/*,examples/*,deploy/**"/>
                   <fileset dir="${project.basedir}/src/main/assembly" includes="README.md"/>
                 </copy>
-                <!-- Best effort: a start without its cache is only slower. -->
-                <exec executable="${unpacked}/bin/millrace" osfamily="unix" failonerror="false" failifexecutionfails="false">
-                  <arg value="prepare"/>
-                </exec>
                 <!-- Dated to the start of this build: bin/millrace compares the sources with it. -->
                 <touch file="${unpacked}/.built" datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd HH:mm:ss.SSS Z"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- For the hundreds of nodes and commands that the scenarios start. The archive has no caches. -->
+            <id>start-up-caches</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <exec executable="${unpacked}/bin/millrace" osfamily="unix" failonerror="true"><arg value="prepare"/></exec>
               </target>
             </configuration>
           </execution>

@@ -45,7 +45,12 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <!-- The scenario in the tests runs against any broker; acceptance runs it against ours. -->
-          <execution><id>scenario</id><goals><goal>test-jar</goal></goals></execution>
+          <execution>
+            <id>scenario</id>
+            <goals><goal>test-jar</goal></goals>
+            <!-- Also a build without tests must find the artifact. -->
+            <configuration><skip>false</skip></configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -11,6 +11,10 @@
   </parent>
   <artifactId>coordinator</artifactId>
   <description>Group and transaction coordinators, as state machines.</description>
+  <properties>
+    <!-- Randomised tests run for long enough to gain from optimised code. -->
+    <argLine>-XX:+UseSerialGC -Xms400m</argLine>
+  </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>

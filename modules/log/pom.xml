@@ -11,6 +11,10 @@
   </parent>
   <artifactId>log</artifactId>
   <description>The book of one partition.</description>
+  <properties>
+    <!-- Randomised tests run for long enough to gain from optimised code. -->
+    <argLine>-XX:+UseSerialGC -Xms400m</argLine>
+  </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>

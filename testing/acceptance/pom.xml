@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>acceptance</artifactId>
-  <description>Tests of real Kafka clients against a real broker process. Runs on `mvn verify`.</description>
+  <description>Tests of real Kafka clients against a real broker process.</description>
 
   <properties>
     <!-- The broker under test: millrace, or kafka to check the scenarios themselves against Apache Kafka. -->
@@ -19,6 +19,8 @@
     <acceptance.kafka.lib></acceptance.kafka.lib>
     <acceptance.millrace>${project.basedir}/../../dist/target/millrace/bin/millrace</acceptance.millrace>
     <kafka.tools.version>4.3.1</kafka.tools.version>
+    <!-- When the jars of other Java clients are fetched: never for the quick tier. -->
+    <other.clients.phase>none</other.clients.phase>
   </properties>
 
   <dependencies>
@@ -55,24 +57,12 @@
         <configuration><skipIfEmpty>true</skipIfEmpty></configuration>
       </plugin>
       <plugin>
-        <!-- This module has no main classes, and javac warns of class path directories that do not exist. -->
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>no-classes</id>
-            <phase>process-classes</phase>
-            <goals><goal>run</goal></goals>
-            <configuration><target><mkdir dir="${project.build.outputDirectory}"/></target></configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- Libraries that must not share a class path with the newest client: a directory of jars for each program. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
             <id>client-2.1.1</id>
-            <phase>pre-integration-test</phase>
+            <phase>${other.clients.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/old-clients/2.1.1</outputDirectory>
@@ -88,7 +78,7 @@
           </execution>
           <execution>
             <id>client-2.8.2</id>
-            <phase>pre-integration-test</phase>
+            <phase>${other.clients.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/old-clients/2.8.2</outputDirectory>
@@ -104,7 +94,7 @@
           </execution>
           <execution>
             <id>client-3.9.1</id>
-            <phase>pre-integration-test</phase>
+            <phase>${other.clients.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/old-clients/3.9.1</outputDirectory>
@@ -120,7 +110,7 @@
           </execution>
           <execution>
             <id>kafka-streams</id>
-            <phase>pre-integration-test</phase>
+            <phase>${other.clients.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/kafka-streams</outputDirectory>
@@ -142,7 +132,7 @@
           <execution>
             <!-- Apicurio's serdes, without the client for Apicurio's own registry. -->
             <id>apicurio</id>
-            <phase>pre-integration-test</phase>
+            <phase>${other.clients.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/apicurio</outputDirectory>
@@ -168,7 +158,7 @@
           </execution>
           <execution>
             <id>spring-kafka</id>
-            <phase>pre-integration-test</phase>
+            <phase>${other.clients.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/spring-kafka</outputDirectory>
@@ -196,6 +186,7 @@
           </execution>
           <execution>
             <!-- The class path of Kafka's command line tools; 4.3.1 is the newest release whose tools are published. -->
+            <!-- Kafka's tools check the files of a killed node in the quick tier too. -->
             <id>kafka-tools</id>
             <phase>pre-integration-test</phase>
             <goals><goal>copy</goal></goals>
@@ -245,13 +236,14 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <includes><include>**/*Scenario.java</include></includes>
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m</argLine>
+          <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <acceptance.peer>${acceptance.peer}</acceptance.peer>
             <acceptance.kafka.lib>${acceptance.kafka.lib}</acceptance.kafka.lib>
             <acceptance.millrace>${acceptance.millrace}</acceptance.millrace>
             <acceptance.target>${project.build.directory}</acceptance.target>
+            <tests.tier>${tests.tier}</tests.tier>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -260,4 +252,14 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties><other.clients.phase>pre-integration-test</other.clients.phase></properties>
+    </profile>
+    <profile>
+      <id>nightly</id>
+      <properties><other.clients.phase>pre-integration-test</other.clients.phase></properties>
+    </profile>
+  </profiles>
 </project>

@@ -38,4 +38,16 @@
     <!-- The contract tests of the metadata log. -->
     <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <sim.seeds.percent>${sim.seeds.percent}</sim.seeds.percent>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -1,18 +1,20 @@
 package io.millrace.dist;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The first commands of the README in a clone of the repository.
+@Tag("nightly")
 class GitCloneScenario {
 
     @Test
     void nodeIsBuiltAndStarted() throws Exception {
-        assumeTrue(Files.exists(Path.of("../.git")), "this checkout is no git repository");
-        InstallationScript.assumePossible();
+        assertTrue(Files.exists(Path.of("../.git")), "this checkout is no git repository");
+        InstallationScript.assertPossible();
         InstallationScript.run("sh/git-clone", Path.of(".."));
     }
 }

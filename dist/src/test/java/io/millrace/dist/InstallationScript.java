@@ -3,7 +3,6 @@ package io.millrace.dist;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,16 +18,16 @@ final class InstallationScript {
 
     private InstallationScript() {}
 
-    /// Skips the test where the scripts cannot run.
-    static void assumePossible() throws IOException, InterruptedException {
-        assumeTrue(
+    /// Fails where the scripts cannot run.
+    static void assertPossible() throws IOException, InterruptedException {
+        assertTrue(
                 succeeds("unshare", "--mount", "--net", "--pid", "--fork", "true"),
                 "this user may not create namespaces: run the test as root, outside of a container");
     }
 
-    /// Skips the test without Python's module `yaml`.
-    static void assumeYaml() throws IOException, InterruptedException {
-        assumeTrue(succeeds(PYTHON, "-c", "import yaml"), "install python3-yaml");
+    /// Fails without Python's module `yaml`.
+    static void assertYaml() throws IOException, InterruptedException {
+        assertTrue(succeeds(PYTHON, "-c", "import yaml"), "install python3-yaml");
     }
 
     static boolean succeeds(String... command) throws IOException, InterruptedException {

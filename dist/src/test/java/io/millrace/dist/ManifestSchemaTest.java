@@ -4,15 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The objects of the Kubernetes manifest fit the published schemas, of which Kubernetes' Java client has classes.
+@Tag("full")
 class ManifestSchemaTest {
 
     private static final Path MANIFEST = Path.of("..", "deploy", "kubernetes", "millrace.yaml");
@@ -68,7 +69,7 @@ class ManifestSchemaTest {
         var lines = new String(process.getInputStream().readAllBytes(), UTF_8)
                 .lines()
                 .toList();
-        assumeTrue(process.waitFor() == 0, "Python with the module yaml is not installed");
+        assertEquals(0, process.waitFor(), "this test needs python3-yaml");
         return lines.stream()
                 .map(line -> line.split(" ", 3))
                 .map(parts -> new Item(parts[0].replace("v", "V") + parts[1], parts[2]))

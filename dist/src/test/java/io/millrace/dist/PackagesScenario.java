@@ -1,17 +1,18 @@
 package io.millrace.dist;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.millrace.dist.packaging.Packages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Builds the packages, installs each as people do, and runs the main job of the README with it: start a node, produce
 /// a record, consume it. The files in `deploy` run clusters of the container image.
+@Tag("nightly")
 class PackagesScenario {
 
     private static final String VERSION = System.getProperty("dist.version", "");
@@ -21,8 +22,8 @@ class PackagesScenario {
 
     @BeforeAll
     static void build() throws Exception {
-        InstallationScript.assumePossible();
-        assumeTrue(InstallationScript.succeeds("apt-get", "--version"), "packages are built on Debian or Ubuntu");
+        InstallationScript.assertPossible();
+        assertTrue(InstallationScript.succeeds("apt-get", "--version"), "packages are built on Debian or Ubuntu");
         Files.createDirectories(PACKAGES);
         Packages.build(Path.of("."), Path.of("target/millrace"), PACKAGES, VERSION);
     }
@@ -45,13 +46,13 @@ class PackagesScenario {
 
     @Test
     void nodesOfTheComposeFileRunWithTheImage() throws Exception {
-        InstallationScript.assumeYaml();
+        InstallationScript.assertYaml();
         InstallationScript.run("python/compose_file.py", image());
     }
 
     @Test
     void podsOfTheKubernetesManifestRunWithTheImage() throws Exception {
-        InstallationScript.assumeYaml();
+        InstallationScript.assertYaml();
         InstallationScript.run("python/kubernetes_manifest.py", image());
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/// Generates `docs/configuration.md` from the keys. If it is out of date, `mvn -pl model test
+/// Generates `docs/configuration.md` from the keys. If it is out of date, `mvn -pl :config -am test
 /// -Dmillrace.docs.write=true` rewrites it.
 class ConfigurationPageTest {
 
@@ -22,7 +22,9 @@ class ConfigurationPageTest {
         if (Boolean.getBoolean("millrace.docs.write")) Files.writeString(PAGE, now);
         var there = Files.exists(PAGE) ? Files.readString(PAGE) : "";
         assertEquals(
-                now, there, "docs/configuration.md is out of date; run: mvn -pl model test -Dmillrace.docs.write=true");
+                now,
+                there,
+                "docs/configuration.md is out of date; run: mvn -pl :config -am test -Dmillrace.docs.write=true");
     }
 
     @Test
@@ -35,7 +37,7 @@ class ConfigurationPageTest {
         var page = new StringBuilder("""
                 # Settings
 
-                Generated from the code by `mvn -pl model test -Dmillrace.docs.write=true`.
+                Generated from the code by `mvn -pl :config -am test -Dmillrace.docs.write=true`.
 
                 A server is configured by property files (`--config FILE`), `--set NAME=VALUE` and flags; later ones in
                 this list override earlier ones. Names are Kafka's where Kafka has the same setting. All other names of

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /// A Chromium without a window, driven by `chromedriver` over the WebDriver protocol. Clicks and keys are those of a
 /// user: a click on something that is hidden or covered fails. The name `other.test` points to this machine.
@@ -45,7 +44,7 @@ final class Browser implements AutoCloseable {
         this.driver = driver;
         var arguments = new ArrayList<>(ARGUMENTS);
         if (System.getProperty("user.name").equals("root")) arguments.add("--no-sandbox");
-        var options = Map.of("binary", program("chromium").toString(), "args", arguments);
+        var options = Map.of("binary", program("chromium"), "args", arguments);
         var capabilities = Map.of("alwaysMatch", Map.of("browserName", "chrome", "goog:chromeOptions", options));
         var created = send("POST", server.resolve("/session"), Map.of("capabilities", capabilities));
         this.session = server.resolve("/session/" + created.get("sessionId").asText());
@@ -54,8 +53,8 @@ final class Browser implements AutoCloseable {
     /// Fails if Chromium or its driver is not installed.
     static Browser open() {
         int port = Ports.free();
-        var driver = ChildProcess.start(
-                "chromedriver", Path.of("."), List.of(program("chromedriver").toString(), "--port=" + port));
+        var driver =
+                ChildProcess.start("chromedriver", Path.of("."), List.of(program("chromedriver"), "--port=" + port));
         var server = URI.create("http://127.0.0.1:" + port);
         try {
             Await.until("chromedriver", () -> isReady(server));
@@ -76,13 +75,8 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    private static Path program(String name) {
-        return Stream.of(System.getenv("PATH").split(":"))
-                .map(folder -> Path.of(folder, name))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        name + " is not installed: apt-get install chromium chromium-driver"));
+    private static String program(String name) {
+        return Programs.find(name, "chromium chromium-driver");
     }
 
     void open(URI page) {

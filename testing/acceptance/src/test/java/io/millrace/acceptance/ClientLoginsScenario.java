@@ -21,6 +21,7 @@ import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Clients log in in each way that they support.
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /// For each way it prints the name of the way and the topics that it sees, after it has written a record to the
 /// first one.
 @MillraceOnly("the settings file is for one process without a controller listener")
+@Tag("full")
 class ClientLoginsScenario {
 
     /// The ways to log in, and whose topic is then seen.

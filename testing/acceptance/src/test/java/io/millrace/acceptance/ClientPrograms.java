@@ -1,6 +1,7 @@
 package io.millrace.acceptance;
 
-import java.io.UncheckedIOException;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,10 +9,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.opentest4j.TestAbortedException;
 
 /// Starts programs below `src/test` that use clients for other languages than Java, and installs these clients. If
-/// that is not possible, the test is skipped.
+/// that is not possible, the test fails.
 final class ClientPrograms {
 
     private static final Path SOURCES = Path.of("src", "test").toAbsolutePath();
@@ -35,9 +35,14 @@ final class ClientPrograms {
 
     /// The same with another librdkafka, compiled from the sources that an npm package contains.
     static ChildProcess librdkafka(String npmVersion, String program, List<String> arguments) {
-        install(PYTHON, "-c", "import confluent_kafka");
-        var directory = install(SOURCES + "/librdkafka/build", npmVersion).getLast();
-        return start(Map.of("LD_LIBRARY_PATH", directory), List.of(PYTHON, SOURCES + "/python/" + program), arguments);
+        var python = pythonWith("confluent_kafka");
+        var directory = buildLibrdkafka(npmVersion);
+        return start(Map.of("LD_LIBRARY_PATH", directory), List.of(python, SOURCES + "/python/" + program), arguments);
+    }
+
+    /// Returns the directory of the library. One build at a time, so that the next test finds it in the cache.
+    private static synchronized String buildLibrdkafka(String npmVersion) {
+        return install(SOURCES + "/librdkafka/build", npmVersion).getLast();
     }
 
     /// @param modules what the program needs, separated by commas
@@ -47,18 +52,24 @@ final class ClientPrograms {
 
     /// The interpreter for programs with these modules, separated by commas.
     static String pythonWith(String modules) {
-        install(PYTHON, "-c", "import " + modules);
+        install(Programs.find(PYTHON, "python3"), "-c", "import " + modules);
         return PYTHON;
     }
 
     static ChildProcess node(String program, List<String> arguments, Map<String, String> environment) {
-        return start(environment, List.of("node", installNodePackages("node") + "/" + program), arguments);
+        return start(
+                environment,
+                List.of(Programs.find("node", "nodejs"), installNodePackages("node") + "/" + program),
+                arguments);
     }
 
     /// A program for Node.js that uses the schema registry.
     static ChildProcess schemaClient(List<String> arguments) {
         var program = installNodePackages("schemas") + "/schema_client.mjs";
-        return start(Map.of("KAFKAJS_NO_PARTITIONER_WARNING", "1"), List.of("node", program), arguments);
+        return start(
+                Map.of("KAFKAJS_NO_PARTITIONER_WARNING", "1"),
+                List.of(Programs.find("node", "nodejs"), program),
+                arguments);
     }
 
     /// npm installs the versions of the lock file in a directory below `target`.
@@ -68,7 +79,7 @@ final class ClientPrograms {
             install("mkdir", "-p", directory.toString());
             install("cp", "-r", source + "/.", directory.toString());
             install(
-                    "npm",
+                    Programs.find("npm", "npm"),
                     "ci",
                     "--prefix",
                     directory.toString(),
@@ -86,7 +97,7 @@ final class ClientPrograms {
         var binary = TARGET.resolve(program).toString();
         var environment = List.of("env", "GO111MODULE=off", "GOPATH=/usr/share/gocode");
         var build = new ArrayList<>(environment);
-        build.addAll(List.of("go", "build", "-o", binary, "go/" + program + ".go"));
+        build.addAll(List.of(Programs.find("go", "golang-go"), "build", "-o", binary, "go/" + program + ".go"));
         install(build.toArray(String[]::new));
         return start(Map.of(), List.of(binary), arguments);
     }
@@ -97,17 +108,12 @@ final class ClientPrograms {
         return ChildProcess.start(program.getLast(), SOURCES, command, environment);
     }
 
-    /// Runs an installation step and returns the lines of its output. If it fails, the test is skipped.
+    /// Runs an installation step and returns the lines of its output. If it fails, so does the test.
     private static List<String> install(String... command) {
         try (var step = ChildProcess.start(String.join(" ", command), SOURCES, List.of(command))) {
-            int code = step.awaitExit(INSTALL_TIMEOUT);
-            if (code == 0) return step.lines();
-            var reason = step.errorLines().isEmpty()
-                    ? "exit code " + code
-                    : step.errorLines().getLast();
-            throw new TestAbortedException(String.join(" ", command) + ": " + reason);
-        } catch (UncheckedIOException e) {
-            throw new TestAbortedException(e.getMessage(), e);
+            assertEquals(
+                    0, step.awaitExit(INSTALL_TIMEOUT), () -> "see .ci/run for what to install\n" + step.transcript());
+            return step.lines();
         }
     }
 }

@@ -15,6 +15,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,9 +35,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 ///
 /// At the end it writes the records `aborted` and `committed` in transactions with these results.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class ClientsScenario {
 
     private static final int RECORDS_PER_CODEC = 3;
+
+    @ParameterizedTest
+    @MethodSource("io.millrace.acceptance.TestedClient#earlierLibrdkafkas")
+    @Tag("nightly")
+    void earlierVersionsOfLibrdkafkaDoTheSame(TestedClient client, BrokerProcess broker) throws IOException {
+        everyClientDoesWhatItCan(client, broker);
+    }
 
     @ParameterizedTest
     @MethodSource("io.millrace.acceptance.TestedClient#all")

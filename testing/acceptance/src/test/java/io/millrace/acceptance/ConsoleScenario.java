@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Uses the web console in a real browser.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no web console")
+@Tag("full")
 class ConsoleScenario {
 
     /// What browsers run if they take it for markup.

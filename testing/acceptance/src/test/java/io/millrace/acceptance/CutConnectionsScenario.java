@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ class CutConnectionsScenario {
     }
 
     @Test
+    @Tag("full")
     void librdkafka(@TempDir Path directory) throws Exception {
         var topic = TestTopics.create(broker, "cut-kcat", 4);
         int before = cutter.cuts();

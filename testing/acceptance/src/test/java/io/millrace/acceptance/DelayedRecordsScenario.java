@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests delayed records with Kafka's consumers, and a broker that is killed.
@@ -52,12 +53,14 @@ class DelayedRecordsScenario {
 
     /// Where all records of a batch are delayed, the log has offsets without records.
     @Test
+    @Tag("full")
     void kafkaJsGetsPastDelayedRecords() {
         readsPastDelayedRecords(arguments ->
                 ClientPrograms.node("delayed_client.js", arguments, Map.of("KAFKAJS_NO_PARTITIONER_WARNING", "1")));
     }
 
     @Test
+    @Tag("full")
     void librdkafkaGetsPastDelayedRecords() {
         readsPastDelayedRecords(arguments -> ClientPrograms.librdkafka("delayed_client.py", arguments));
     }

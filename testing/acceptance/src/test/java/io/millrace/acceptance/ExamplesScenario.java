@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the programs in `examples`. Each exits after its fifth copy and is started again, as their README
 /// describes.
+@Tag("full")
 class ExamplesScenario {
 
     /// A line of `rest-api.sh`.
@@ -47,6 +49,7 @@ class ExamplesScenario {
 
     @Test
     void theScriptUsesTheWholeRestApi() {
+        Programs.find("curl", "curl");
         var script = HOME.resolve("examples/rest-api.sh").toString();
         var accessControl = Map.of(
                 "authorizer.class.name",

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// wait, so they run in parallel.
 @ExtendWith(SharedBroker.class)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class GroupScenario {
 
     private static final int PARTITIONS = 6;

@@ -1,6 +1,5 @@
 package io.millrace.acceptance;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,9 +48,6 @@ enum JavaClient {
     private String classPath() {
         if (this == V4_4) return System.getProperty("java.class.path");
         var target = Path.of(System.getProperty("acceptance.target", "target")).toAbsolutePath();
-        var jars = target.resolve("old-clients").resolve(version);
-        if (!Files.isDirectory(jars))
-            throw new IllegalStateException(jars + " does not exist: run mvn verify to create it");
-        return target.resolve("test-classes") + ":" + jars + "/*";
+        return target.resolve("test-classes") + ":" + Programs.jars("old-clients/" + version) + "/*";
     }
 }

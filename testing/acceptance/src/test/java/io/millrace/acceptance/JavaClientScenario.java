@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Releases of kafka-clients produce and consume, each in a process of its own.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class JavaClientScenario {
 
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Runs Kafka's own command line tools on the broker. They print the same on a broker of Apache Kafka.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class KafkaCommandsScenario {
 
     private static final String GROUPS = "consumer.group.ConsumerGroupCommand";

@@ -1,14 +1,11 @@
 package io.millrace.acceptance;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Runs `kcat`, the command line client of librdkafka.
 final class Kcat {
-
-    private static final List<String> PATHS = List.of("/usr/bin/kcat", "/usr/local/bin/kcat", "/opt/homebrew/bin/kcat");
 
     private Kcat() {}
 
@@ -17,10 +14,7 @@ final class Kcat {
     }
 
     static ChildProcess start(String bootstrap, List<String> arguments) {
-        var program = PATHS.stream()
-                .filter(path -> Files.isExecutable(Path.of(path)))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("kcat is not installed: apt-get install kcat"));
+        var program = Programs.find("kcat", "kcat");
         var command = new ArrayList<>(List.of(program, "-b", bootstrap));
         command.addAll(arguments);
         return ChildProcess.start("kcat " + String.join(" ", arguments), Path.of("."), command);

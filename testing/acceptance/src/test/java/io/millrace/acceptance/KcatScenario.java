@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// kcat, and so librdkafka, produces, consumes, and lists metadata and offsets.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class KcatScenario {
 
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");

@@ -1,34 +1,17 @@
 package io.millrace.acceptance;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// librdkafka copies a topic in transactions, with its Python client.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class LibrdkafkaScenario {
 
     private static final int RECORDS = 100;
-
-    /// The Python of the operating system, because its package manager installs `confluent_kafka` for that one.
-    private static final Path PYTHON = Path.of("/usr/bin/python3");
-
-    @BeforeAll
-    static void assumeInstalled() {
-        assumeTrue(Files.isExecutable(PYTHON), PYTHON + " does not exist");
-        try (var check = python("-c", "import confluent_kafka")) {
-            assumeTrue(
-                    check.awaitExit(Await.DEFAULT_TIMEOUT) == 0,
-                    "librdkafka for Python is not installed: apt-get install python3-confluent-kafka");
-        }
-    }
 
     /// Every record is copied once, although one transaction is aborted, one belongs to a producer that is fenced,
     /// and one to a process that is killed.
@@ -75,12 +58,6 @@ class LibrdkafkaScenario {
     }
 
     private static ChildProcess copy(BrokerProcess broker, String from, String to) {
-        return python("src/test/python/copy_in_transactions.py", broker.bootstrap(), from, to);
-    }
-
-    private static ChildProcess python(String... arguments) {
-        var command = new ArrayList<>(List.of(PYTHON.toString()));
-        command.addAll(List.of(arguments));
-        return ChildProcess.start("python3 " + String.join(" ", arguments), Path.of("."), command);
+        return ClientPrograms.librdkafka("copy_in_transactions.py", List.of(broker.bootstrap(), from, to));
     }
 }

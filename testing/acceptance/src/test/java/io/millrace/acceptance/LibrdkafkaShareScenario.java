@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests retries and dead letters with librdkafka's share consumer, on which the clients for Python, Go and .NET are
 /// built.
 @MillraceOnly("Kafka has no pauses between deliveries")
+@Tag("full")
 class LibrdkafkaShareScenario {
 
     @Test

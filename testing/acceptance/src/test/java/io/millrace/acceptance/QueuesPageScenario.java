@@ -12,12 +12,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// Runs the examples in `docs/queues.md` from top to bottom, as they are written. Only the addresses of the node and
 /// the path of the worker are replaced.
 @MillraceOnly("the page describes Millrace")
+@Tag("full")
 class QueuesPageScenario {
 
     private static final Path HOME = Millrace.launcher().resolve("../..").normalize();

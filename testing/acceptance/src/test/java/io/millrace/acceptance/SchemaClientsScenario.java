@@ -24,6 +24,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Clients that find the schemas of their records in the registry.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no schema registry")
+@Tag("full")
 class SchemaClientsScenario {
 
     private static final int PREFIX_BYTES = 5;

@@ -1,6 +1,5 @@
 package io.millrace.acceptance;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,17 +11,9 @@ import java.util.Map;
 /// @param jars   directory of its libraries
 record SourceProgram(Path source, Path jars) {
 
-    SourceProgram {
-        if (!Files.isDirectory(jars))
-            throw new IllegalStateException(jars + " does not exist: run mvn verify to create it");
-    }
-
     /// A program below `src/test`, whose libraries the build has copied to `target`.
     static SourceProgram of(String source, String jars) {
-        var target = Path.of(System.getProperty("acceptance.target", "target"));
-        return new SourceProgram(
-                Path.of("src", "test").resolve(source).toAbsolutePath(),
-                target.resolve(jars).toAbsolutePath());
+        return new SourceProgram(Path.of("src", "test", source).toAbsolutePath(), Programs.jars(jars));
     }
 
     ChildProcess start(List<String> arguments, Map<String, String> environment) {

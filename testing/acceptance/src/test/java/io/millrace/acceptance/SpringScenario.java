@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// A Spring Kafka program writes in transactions, and its listener copies in transactions. Some of both are rolled
 /// back and repeated.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class SpringScenario {
 
     private static final int RECORDS = 100;

@@ -13,11 +13,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kafka Streams counts words on a three-node cluster with `exactly_once_v2`, while the program and a node are
 /// killed.
 @MillraceOnly("Kafka has no millrace dev")
+@Tag("full")
 class StreamsScenario {
 
     private static final String LINES = "lines";

@@ -3,7 +3,6 @@ package io.millrace.acceptance;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.opentest4j.TestAbortedException;
 
 /// A client of [ClientsScenario].
 ///
@@ -21,8 +20,6 @@ record TestedClient(
                 new TestedClient("kafka-clients 3.9", true, ALL, arguments -> java(JavaClient.V3_9, arguments)),
                 new TestedClient("kafka-clients 4.4", true, ALL, arguments -> java(JavaClient.V4_4, arguments)),
                 new TestedClient("librdkafka of Debian", true, ALL, TestedClient::librdkafka),
-                new TestedClient("librdkafka 2.14", true, ALL, arguments -> librdkafka("1.9.1", arguments)),
-                new TestedClient("librdkafka 2.15", true, ALL, arguments -> librdkafka("1.10.1", arguments)),
                 new TestedClient("librdkafka 2.16", true, ALL, arguments -> librdkafka("1.11.1", arguments)),
                 // With its most used codec package. Those for lz4 and zstd are native.
                 new TestedClient("KafkaJS", true, List.of("none", "gzip", "snappy"), TestedClient::kafkaJs),
@@ -31,13 +28,17 @@ record TestedClient(
                 new TestedClient("Sarama", false, List.of("none", "gzip", "snappy", "lz4"), TestedClient::sarama));
     }
 
-    /// Runs its program, which must succeed. If the client cannot be installed, the test is skipped.
+    /// Each takes a minute to compile.
+    static List<TestedClient> earlierLibrdkafkas() {
+        return List.of(
+                new TestedClient("librdkafka 2.14", true, ALL, arguments -> librdkafka("1.9.1", arguments)),
+                new TestedClient("librdkafka 2.15", true, ALL, arguments -> librdkafka("1.10.1", arguments)));
+    }
+
+    /// Runs its program, which must succeed.
     ChildProcess run(String... arguments) {
         try (var process = program.apply(List.of(arguments))) {
             return process.awaitSuccess();
-        } catch (TestAbortedException e) {
-            System.out.println("[WARNING] " + name + " is not tested: " + e.getMessage());
-            throw e;
         }
     }
 

@@ -29,6 +29,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +44,7 @@ class TlsScenario {
     private Path directory;
 
     @Test
+    @Tag("full")
     void javaAndLibrdkafkaClientsUseEachVersionOfTls() throws Exception {
         createCertificate("server");
         var address = "127.0.0.1:" + Ports.free();

@@ -30,6 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -195,6 +196,7 @@ class ViewScenario {
     }
 
     @Test
+    @Tag("full")
     void librdkafkaReadsTheMatchingRecords(BrokerProcess broker) throws Exception {
         var orders = create(broker);
         produce(broker, orders);
@@ -211,6 +213,7 @@ class ViewScenario {
 
     /// Without the codec packages of KafkaJS.
     @Test
+    @Tag("full")
     void kafkaJsReadsTheMatchingRecords(BrokerProcess broker) throws Exception {
         var orders = create(broker);
         produce(broker, orders, List.of("none", "gzip"));

@@ -6,9 +6,10 @@
 /// - **Responsible for** starting, killing and restarting brokers ([BrokerProcess]), and for checking Kafka's
 ///   guarantees.
 /// - **Depends on** no module of Millrace but `cli`.
-/// - **Runs** on `mvn verify`, after the distribution is packaged: all classes named `...Scenario`.
+/// - **Runs** after the distribution is packaged: all classes named `...Scenario`. `mvn verify` leaves out those
+///   with the tags `full` and `nightly`; only those may use other programs than Java ([Programs]).
 /// - **Runs against Apache Kafka 4.4.0 as well**, to check the expectations of the scenarios:
-///   `mvn verify -pl :acceptance -am -Dacceptance.peer=kafka -Dacceptance.kafka.lib=<directory of its jars>`.
+///   `mvn verify -Pfull -pl :acceptance -am -Dacceptance.peer=kafka -Dacceptance.kafka.lib=<directory of its jars>`.
 ///   [MillraceOnly] marks what Kafka does not have or does differently.
 ///
 /// Read [BrokerProcess] first, then any scenario. Tests do not sleep: [Await] polls for conditions.

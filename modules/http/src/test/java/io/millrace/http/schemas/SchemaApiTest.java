@@ -59,7 +59,8 @@ class SchemaApiTest {
 
     /// A page whose name points to this node can send such a header, and the session is anonymous.
     @ParameterizedTest
-    @ValueSource(strings = {"", "Authorization:\r\n", "Authorization: \t \r\n", "Authorization:\r\nAuthorization: x\r\n"})
+    @ValueSource(
+            strings = {"", "Authorization:\r\n", "Authorization: \t \r\n", "Authorization:\r\nAuthorization: x\r\n"})
     void anEmptyAuthorizationHeaderDoesNotLetAnotherSiteIn(String authorization) throws IOException {
         var topic = new SchemasInMemory();
         var api = new SchemaApi(_ -> topic, new SchemaStore(topic, topic, "1.0"), null);

@@ -3,6 +3,7 @@ package io.millrace.sim.cluster;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.sim.InvariantViolation;
+import io.millrace.sim.Seeds;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -22,7 +23,7 @@ class ClusterSimulationTest {
             if (part == 0) new ClusterSimulation(given, System.out::println).run();
             return;
         }
-        int seeds = Integer.getInteger("sim.seeds", DEFAULT_SEEDS);
+        int seeds = Seeds.count(DEFAULT_SEEDS);
         for (long seed = 1 + (long) part * seeds; seed <= (part + 1L) * seeds; seed++) {
             try {
                 SeedSearch.runSeed(ClusterScenario.FIXED, seed);

@@ -2,6 +2,7 @@ package io.millrace.sim.host;
 
 import io.millrace.quorum.VotersContract;
 import io.millrace.quorum.VotersEnvironment;
+import io.millrace.sim.Seeds;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,7 +22,7 @@ class SimVotersTest extends VotersContract {
     }
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", DEFAULT_SEEDS));
+        return LongStream.rangeClosed(1, Seeds.count(DEFAULT_SEEDS));
     }
 
     @Override

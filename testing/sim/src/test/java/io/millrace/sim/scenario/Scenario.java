@@ -3,6 +3,7 @@ package io.millrace.sim.scenario;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.sim.InvariantViolation;
+import io.millrace.sim.Seeds;
 import io.millrace.sim.cluster.ClusterScenario;
 import io.millrace.sim.cluster.ClusterSimulation;
 import java.util.ArrayDeque;
@@ -84,15 +85,14 @@ enum Scenario {
     /// @throws InvariantViolation when an invariant does not hold
     abstract void run(long seed, @Nullable Consumer<String> trace);
 
-    /// Runs the seeds from 1 to `defaultCount`. `-Dsim.seeds=` sets another number; `-Dsim.seed=` runs one seed
-    /// with its trace.
+    /// Runs the seeds from 1 to [Seeds#count] of `defaultCount`. `-Dsim.seed=` runs one seed with its trace.
     void runSeeds(int defaultCount) {
         var given = Long.getLong("sim.seed");
         if (given != null) {
             run(given, System.out::println);
             return;
         }
-        int seeds = Integer.getInteger("sim.seeds", defaultCount);
+        int seeds = Seeds.count(defaultCount);
         long startNs = System.nanoTime();
         for (long seed = 1; seed <= seeds; seed++) runOne(seed);
         System.out.printf("%s: %d seeds in %d ms%n", this, seeds, (System.nanoTime() - startNs) / 1_000_000);
