@@ -15,6 +15,7 @@ import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.cli.records.RecordRateLimiter;
+import io.millrace.client.offset.DurationText;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -50,7 +51,7 @@ class FormatsTest {
     })
     void agesAreFormattedInTheirTwoLargestUnits(long millis, String text) {
         assertEquals(text, DurationFormat.formatShort(millis));
-        if (millis >= 1000) assertTrue(DurationFormat.isDuration(text), text);
+        if (millis >= 1000) assertTrue(DurationText.parse(text).isPresent(), text);
     }
 
     @ParameterizedTest

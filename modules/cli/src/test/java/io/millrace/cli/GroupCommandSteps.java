@@ -74,6 +74,20 @@ public final class GroupCommandSteps {
                         "--execute")
                 .exits(ExitCode.OK);
         assertEquals(3L, described(group).get("totalLag"));
+        var again = operator.run("group", "reset-offsets", group, "--to", "committed-2", "--json")
+                .exits(ExitCode.OK);
+        assertEquals(
+                5L,
+                JsonTree.objects(JsonTree.object(again.out()), "offsets")
+                        .getFirst()
+                        .get("to"));
+        var last = operator.run("group", "reset-offsets", group, "--to", "end-2", "--json")
+                .exits(ExitCode.OK);
+        assertEquals(
+                8L,
+                JsonTree.objects(JsonTree.object(last.out()), "offsets")
+                        .getFirst()
+                        .get("to"));
         var moved = operator.run("group", "reset-offsets", group, "--to", "-1h", "--execute", "--json")
                 .exits(ExitCode.OK);
         var reset = JsonTree.objects(JsonTree.object(moved.out()), "offsets").getFirst();

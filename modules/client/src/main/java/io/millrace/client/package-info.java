@@ -11,6 +11,7 @@
 /// - `topic`: metadata, leaders, offsets and sizes of partitions
 /// - `produce`: idempotent and transactional producers
 /// - `read`: fetching committed messages, and waiting for new messages
+/// - `offset`: positions in a topic, the plan of an offset reset, and lag
 /// - `group`: members, descriptions and offsets of groups
 /// - `cluster`: nodes, settings, and what is wrong with a cluster
 /// - `deadletter`: listing, redriving and purging dead letters

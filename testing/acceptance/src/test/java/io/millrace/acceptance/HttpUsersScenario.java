@@ -65,6 +65,8 @@ class HttpUsersScenario {
                     """);
             assertEquals("8 to 5", reset(api, group, "-3", true));
             assertEquals("8 to 10", reset(api, group, "+100", true));
+            assertEquals("8 to 5", reset(api, group, "committed-3", true));
+            assertEquals("8 to 7 null to 0", reset(api, group, "end-3", true));
             assertEquals("8 to 10 null to 0", reset(api, group, "latest", true));
             assertEquals("8 to 4 null to 0", reset(api, group, "offset:4", true));
             assertEquals("8", api.get(group).at("/offsets/0/offset").asText());

@@ -1,45 +1,23 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.offset.DurationText;
 import java.time.Duration;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// Parses and formats durations: `500ms`, `10s`, `1h30m`, `2d`. A number without a unit is in seconds.
 public final class DurationFormat {
 
-    private static final Pattern UNIT_PATTERN = Pattern.compile("(\\d{1,9})(ms|s|m|h|d|w)");
-    private static final Pattern DURATION_PATTERN = Pattern.compile("(?:\\d{1,9}(?:ms|s|m|h|d|w))+");
     private static final Pattern SECONDS_PATTERN = Pattern.compile("\\d{1,9}");
     private static final Duration MAX_TIMEOUT = Duration.ofDays(24);
 
     private DurationFormat() {}
 
-    public static boolean isDuration(String text) {
-        return DURATION_PATTERN.matcher(text).matches();
-    }
-
     /// @throws IllegalArgumentException if `text` is not a duration
     public static Duration parse(String text) {
         if (SECONDS_PATTERN.matcher(text).matches()) return Duration.ofSeconds(Long.parseLong(text));
-        if (!isDuration(text)) {
-            throw new IllegalArgumentException("'" + text + "' is not a duration such as 500ms, 10s, 2m or 1h30m");
-        }
-        var sum = Duration.ZERO;
-        Matcher part = UNIT_PATTERN.matcher(text);
-        while (part.find()) sum = sum.plus(unit(part.group(2)).multipliedBy(Long.parseLong(part.group(1))));
-        return sum;
-    }
-
-    private static Duration unit(String name) {
-        return switch (name) {
-            case "ms" -> Duration.ofMillis(1);
-            case "s" -> Duration.ofSeconds(1);
-            case "m" -> Duration.ofMinutes(1);
-            case "h" -> Duration.ofHours(1);
-            case "d" -> Duration.ofDays(1);
-            case "w" -> Duration.ofDays(7);
-            default -> throw new IllegalArgumentException("unknown unit of time: " + name);
-        };
+        return DurationText.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + text + "' is not a duration such as 500ms, 10s, 2m or 1h30m"));
     }
 
     /// Formats a duration for a message: `15 s`, `0.5 s`.

@@ -7,6 +7,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.query.GroupOffsets;
 import io.millrace.cli.query.GroupQueries;
+import io.millrace.client.offset.OffsetMove;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;

@@ -9,6 +9,7 @@ import io.millrace.cli.query.GroupOffsets;
 import io.millrace.cli.query.GroupQueries;
 import io.millrace.cli.query.PartitionOption;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.offset.OffsetMove;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Map;

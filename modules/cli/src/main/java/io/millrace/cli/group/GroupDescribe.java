@@ -10,6 +10,7 @@ import io.millrace.cli.query.GroupOffsets;
 import io.millrace.cli.query.GroupQueries;
 import io.millrace.cli.query.OffsetLookup;
 import io.millrace.cli.query.ShareGroupOffsets;
+import io.millrace.client.offset.OffsetBounds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -102,7 +103,7 @@ final class GroupDescribe extends AdminCommand {
         var starts = GroupQueries.startOffsets(admin, all);
         var ends = GroupQueries.endOffsets(admin, all, IsolationLevel.READ_UNCOMMITTED);
         var stable = GroupQueries.endOffsets(admin, all, IsolationLevel.READ_COMMITTED);
-        var lags = progress == null ? lags(committed, starts, ends) : progress.lags();
+        var lags = progress == null ? lags(committed, new OffsetBounds(starts, ends)) : progress.lags();
         var rows = new ArrayList<Row>();
         for (var partition : all) {
             rows.add(new Row(
@@ -117,18 +118,12 @@ final class GroupDescribe extends AdminCommand {
         return rows;
     }
 
-    /// The number of offsets that a group has yet to read, where it is known. Those before the log start offset are
-    /// deleted.
+    /// The lag in the partitions where it is known.
     private static Map<TopicPartition, Long> lags(
-            Map<TopicPartition, OffsetAndMetadata> committed,
-            Map<TopicPartition, Long> starts,
-            Map<TopicPartition, Long> ends) {
+            Map<TopicPartition, OffsetAndMetadata> committed, OffsetBounds bounds) {
         var lags = new HashMap<TopicPartition, Long>();
-        committed.forEach((partition, offset) -> {
-            var start = starts.get(partition);
-            var end = ends.get(partition);
-            if (start != null && end != null) lags.put(partition, Math.max(0, end - Math.max(start, offset.offset())));
-        });
+        committed.forEach((partition, offset) ->
+                bounds.lag(partition, offset.offset()).ifPresent(lag -> lags.put(partition, lag)));
         return lags;
     }
 

@@ -10,14 +10,17 @@ import io.millrace.cli.query.GroupOffsets;
 import io.millrace.cli.query.GroupQueries;
 import io.millrace.cli.query.OffsetLookup;
 import io.millrace.cli.query.PartitionOption;
-import io.millrace.cli.query.TopicPosition;
+import io.millrace.cli.query.PlaceOption;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.offset.OffsetMove;
+import io.millrace.client.offset.ResetTarget;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,7 +47,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples: millrace group reset-offsets billing --topic orders --to earliest --execute",
             "          millrace group reset-offsets billing --to -1h",
-            "          millrace group reset-offsets billing --shift -100 --execute",
+            "          millrace group reset-offsets billing --to committed-100 --execute",
             "          millrace group reset-offsets billing --undo --execute",
             "An offset outside a partition's range becomes its earliest or its end offset.",
             "The previous offsets are saved in a local file, from which --undo restores them. --undo can be undone.",
@@ -67,7 +70,8 @@ final class GroupResetOffsets extends AdminCommand {
     @Option(
             names = "--to",
             paramLabel = "PLACE",
-            description = "earliest, latest, an offset, -N (the last N), -1h, or a time such as 2026-11-21T08:00:00Z.")
+            description = "earliest, latest, an offset, end-N or -N (the last N), committed-N, committed+N, -1h, "
+                    + "or a time such as 2026-11-21T08:00:00Z.")
     private @Nullable String to;
 
     @Option(names = "--shift", paramLabel = "N", description = "Move by N offsets; backwards if negative.")
@@ -97,23 +101,25 @@ final class GroupResetOffsets extends AdminCommand {
         if (!selection.partitions().isEmpty() && topics.size() != 1) {
             throw new CommandException(ExitCode.USAGE, "--partition needs exactly one --topic", null);
         }
-        if (to != null) TopicPosition.parse(to, System.currentTimeMillis());
+        if (to != null) PlaceOption.resetTarget(to, System.currentTimeMillis());
     }
 
     @Override
     public int execute(Admin admin) throws Exception {
         var existingType = typeWithoutMembers(admin);
         var backups = OffsetBackups.of(admin, context(), group);
-        var target = resetTarget(backups);
-        var type = existingType.orElse(target.typeOfNewGroup());
+        var saved = savedOffsets(backups);
+        var target = resetTarget(saved);
+        // A group that does not exist yet becomes a share group if the saved offsets are from a share group.
+        var type = existingType.orElse(saved == null ? GroupType.CLASSIC : saved.type());
         var offsets = GroupOffsets.of(admin, group, type);
         var committed = offsets.committed();
-        var moves = target.moves(selectPartitions(admin, target, committed), committed, OffsetLookup.of(admin));
+        var moves = plan(admin, target, committed);
         if (moves.isEmpty()) {
             throw new CommandException(
                     ExitCode.FAILED,
                     "group " + group + " has no committed offsets to shift in the selected partitions",
-                    "use --to instead of --shift");
+                    shift == null ? "name a position, such as: --to earliest" : "use --to instead of --shift");
         }
         var changes = moves.stream().filter(move -> !move.isNoOp()).toList();
         var backup = execute && !changes.isEmpty() ? saveAndApply(type, offsets, backups, changes) : null;
@@ -145,18 +151,35 @@ final class GroupResetOffsets extends AdminCommand {
         }
     }
 
-    private OffsetResetTarget resetTarget(OffsetBackups backups) throws CommandException {
-        if (to != null) return new OffsetResetTarget.ToPosition(TopicPosition.parse(to, System.currentTimeMillis()));
-        if (shift != null) return new OffsetResetTarget.Shift(shift);
+    /// The offsets to restore; null for other targets.
+    private @Nullable OffsetsFile savedOffsets(OffsetBackups backups) throws CommandException {
+        if (file == null && !undo) return null;
         var from = file == null ? backups.latestFile() : file;
         if (undo) note("restoring offsets from " + from);
-        return new OffsetResetTarget.Restore(OffsetsFile.read(from, group));
+        return OffsetsFile.read(from, group);
+    }
+
+    private ResetTarget resetTarget(@Nullable OffsetsFile saved) throws CommandException {
+        if (saved != null) return new ResetTarget.Restore(saved.offsets());
+        if (to != null) return PlaceOption.resetTarget(to, System.currentTimeMillis());
+        return new ResetTarget.Shift(Objects.requireNonNull(shift));
+    }
+
+    private List<OffsetMove> plan(Admin admin, ResetTarget target, Map<TopicPartition, OffsetAndMetadata> committed)
+            throws Exception {
+        var partitions = selectPartitions(admin, target, committed);
+        var lookup = OffsetLookup.of(admin);
+        var bounds = lookup.bounds(partitions);
+        var timeMs = target.timestampMs();
+        Map<TopicPartition, Long> offsetsAtTime =
+                timeMs.isPresent() ? lookup.sinceTimestamp(partitions, timeMs.get()) : Map.of();
+        return target.plan(partitions, committed, bounds, offsetsAtTime);
     }
 
     /// The partitions of the topics in the options; without any, all partitions with committed offsets.
     private Set<TopicPartition> selectPartitions(
-            Admin admin, OffsetResetTarget target, Map<TopicPartition, OffsetAndMetadata> committed) throws Exception {
-        var known = target.knownPartitions(committed);
+            Admin admin, ResetTarget target, Map<TopicPartition, OffsetAndMetadata> committed) throws Exception {
+        var known = target instanceof ResetTarget.Restore(var saved) ? saved.keySet() : committed.keySet();
         var chosen = new TreeSet<>(OffsetLookup.PARTITION_ORDER);
         if (topics.isEmpty()) {
             // Skips partitions that were deleted or have no leader: their offset range is unknown.
@@ -165,7 +188,7 @@ final class GroupResetOffsets extends AdminCommand {
         }
         for (var topic : topics)
             chosen.addAll(TopicQueries.partitions(TopicQueries.describe(admin, topic), selection.partitions()));
-        if (target instanceof OffsetResetTarget.Restore) chosen.retainAll(known);
+        if (target instanceof ResetTarget.Restore) chosen.retainAll(known);
         if (chosen.isEmpty()) {
             throw new CommandException(
                     ExitCode.NOT_FOUND, "group " + group + " has no committed offsets", "name a topic: --topic NAME");

@@ -7,6 +7,7 @@ import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.command.StateNames;
+import io.millrace.client.offset.OffsetMove;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,13 @@
 package io.millrace.cli.query;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.client.offset.OffsetBounds;
+import io.millrace.client.offset.TopicPosition;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -24,6 +27,21 @@ public interface OffsetLookup {
 
     /// The first offset whose timestamp is `timestampMs` or later. Partitions without such a record are missing.
     Map<TopicPartition, Long> sinceTimestamp(Set<TopicPartition> partitions, long timestampMs) throws Exception;
+
+    default OffsetBounds bounds(Set<TopicPartition> partitions) throws Exception {
+        return new OffsetBounds(earliest(partitions), latest(partitions));
+    }
+
+    /// The offset of a position in each partition, in the order of the partitions.
+    default Map<TopicPartition, Long> resolve(TopicPosition position, Set<TopicPartition> partitions) throws Exception {
+        var bounds = bounds(partitions);
+        Map<TopicPartition, Long> offsetsAtTime = position instanceof TopicPosition.Since(long timestampMs)
+                ? sinceTimestamp(partitions, timestampMs)
+                : Map.of();
+        var found = new TreeMap<TopicPartition, Long>(PARTITION_ORDER);
+        for (var partition : partitions) found.put(partition, position.offsetIn(partition, bounds, offsetsAtTime));
+        return found;
+    }
 
     /// Uses a consumer.
     static OffsetLookup of(Consumer<?, ?> consumer) {

@@ -8,13 +8,13 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InterruptHandler;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.cli.query.GroupQueries;
-import io.millrace.cli.query.OffsetBounds;
 import io.millrace.cli.query.OffsetLookup;
+import io.millrace.cli.query.PlaceOption;
 import io.millrace.cli.query.ShareGroupOffsets;
-import io.millrace.cli.query.TopicPosition;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.schema.RegistryOptions;
 import io.millrace.cli.schema.SchemaDecoder;
+import io.millrace.client.offset.TopicPosition;
 import io.millrace.model.access.Operation;
 import java.time.Duration;
 import java.util.HashMap;
@@ -147,8 +147,8 @@ public final class Consume extends CliCommand {
         var printer = createPrinter();
         var begin = from == null
                 ? (follow ? new TopicPosition.Latest() : new TopicPosition.Earliest())
-                : TopicPosition.parse(from, nowMs);
-        var end = until == null ? new TopicPosition.Latest() : TopicPosition.parse(until, nowMs);
+                : PlaceOption.position(from, nowMs);
+        var end = until == null ? new TopicPosition.Latest() : PlaceOption.position(until, nowMs);
         validate(begin);
         if (shareGroup != null) return consumeShared(shareGroup, printer);
         var properties = connectionOptions.properties(context());
@@ -258,9 +258,9 @@ public final class Consume extends CliCommand {
             var lookup = OffsetLookup.of(consumer);
             var first = begin instanceof TopicPosition.Last(long count) && count <= LastRecords.MAX_COUNT
                     ? new LastRecords(consumer, connectionOptions.timeout())
-                            .find(chosen, OffsetBounds.of(chosen, lookup), (int) count)
-                    : begin.resolve(chosen, lookup);
-            loop.consumeAssigned(first, follow ? Map.of() : end.resolve(chosen, lookup));
+                            .find(chosen, lookup.bounds(chosen), (int) count)
+                    : lookup.resolve(begin, chosen);
+            loop.consumeAssigned(first, follow ? Map.of() : lookup.resolve(end, chosen));
         }
         return stop.isRequested() ? ExitCode.INTERRUPTED : ExitCode.OK;
     }

@@ -1,7 +1,7 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.query.OffsetBounds;
 import io.millrace.cli.query.OffsetLookup;
+import io.millrace.client.offset.OffsetBounds;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -10,9 +10,10 @@ import io.millrace.cli.command.Json;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.OffsetLookup;
 import io.millrace.cli.query.PartitionOption;
-import io.millrace.cli.query.TopicPosition;
+import io.millrace.cli.query.PlaceOption;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.query.TopicViews;
+import io.millrace.client.offset.TopicPosition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +56,7 @@ final class TopicDeleteRecords extends AdminCommand {
             names = "--before",
             required = true,
             paramLabel = "PLACE",
-            description = "latest, an offset, -N (all but the last N), -1h, or a time such as 2026-11-21T08:00:00Z.")
+            description = "latest, an offset, end-N (all but the last N), -1h, or a time such as 2026-11-21T08:00:00Z.")
     private String before = "";
 
     @Mixin
@@ -69,7 +70,7 @@ final class TopicDeleteRecords extends AdminCommand {
 
     @Override
     public void validate() throws CommandException {
-        TopicPosition.parse(before, System.currentTimeMillis());
+        PlaceOption.position(before, System.currentTimeMillis());
     }
 
     @Override
@@ -93,8 +94,8 @@ final class TopicDeleteRecords extends AdminCommand {
     /// The new start offset of each partition. An explicit offset past the end of a partition is refused: it is
     /// probably a mistake.
     private Map<TopicPartition, Long> targetOffsets(Set<TopicPartition> chosen, OffsetLookup lookup) throws Exception {
-        var position = TopicPosition.parse(before, System.currentTimeMillis());
-        var target = position.resolve(chosen, lookup);
+        var position = PlaceOption.position(before, System.currentTimeMillis());
+        var target = lookup.resolve(position, chosen);
         if (position instanceof TopicPosition.At(long offset)) {
             for (var end : lookup.latest(chosen).entrySet()) {
                 if (end.getValue() >= offset) continue;

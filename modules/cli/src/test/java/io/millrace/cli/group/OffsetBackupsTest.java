@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.offset.OffsetMove;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.offset.ResetTarget;
+import io.millrace.client.offset.TopicPosition;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
@@ -40,11 +42,23 @@ class TopicPositionTest {
 
     @Test
     void wordsAndNumbersAreParsed() throws CommandException {
-        assertEquals(new TopicPosition.Earliest(), TopicPosition.parse("earliest", NOW_MS));
-        assertEquals(new TopicPosition.Latest(), TopicPosition.parse("latest", NOW_MS));
-        assertEquals(new TopicPosition.At(1200), TopicPosition.parse("1200", NOW_MS));
-        assertEquals(new TopicPosition.Last(10), TopicPosition.parse("-10", NOW_MS));
-        assertEquals(new TopicPosition.Since(17), TopicPosition.parse("@17", NOW_MS));
+        assertEquals(new TopicPosition.Earliest(), PlaceOption.position("earliest", NOW_MS));
+        assertEquals(new TopicPosition.Latest(), PlaceOption.position("latest", NOW_MS));
+        assertEquals(new TopicPosition.At(1200), PlaceOption.position("1200", NOW_MS));
+        assertEquals(new TopicPosition.Last(10), PlaceOption.position("-10", NOW_MS));
+        assertEquals(new TopicPosition.Since(17), PlaceOption.position("@17", NOW_MS));
+    }
+
+    @Test
+    void aDistanceCanNameTheEnd() throws CommandException {
+        assertEquals(PlaceOption.position("-10", NOW_MS), PlaceOption.position("end-10", NOW_MS));
+    }
+
+    @Test
+    void onlyAResetCanBeginAtTheCommittedOffset() throws CommandException {
+        assertEquals(new ResetTarget.Shift(-10), PlaceOption.resetTarget("committed-10", NOW_MS));
+        assertEquals(new ResetTarget.ToPosition(new TopicPosition.Last(10)), PlaceOption.resetTarget("-10", NOW_MS));
+        assertThrows(CommandException.class, () -> PlaceOption.position("committed-10", NOW_MS));
     }
 
     @ParameterizedTest
@@ -59,31 +73,32 @@ class TopicPositionTest {
         "2026-11-20T08:15:30Z, 2026-11-20T08:15:30Z",
     })
     void timesAreParsed(String text, String instant) throws CommandException {
-        assertEquals(new TopicPosition.Since(Instant.parse(instant).toEpochMilli()), TopicPosition.parse(text, NOW_MS));
+        assertEquals(
+                new TopicPosition.Since(Instant.parse(instant).toEpochMilli()), PlaceOption.position(text, NOW_MS));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "first", "-", "-0", "--1", "1.5", "-1x", "2026-13-01", "@", "@x", "-99999999999999999999"})
     void otherTextsAreRejected(String text) {
-        var failure = assertThrows(CommandException.class, () -> TopicPosition.parse(text, NOW_MS));
+        var failure = assertThrows(CommandException.class, () -> PlaceOption.position(text, NOW_MS));
         assertEquals(ExitCode.USAGE, failure.exitCode());
     }
 
     @Test
     void positionsAreLimitedToTheOffsetsOfThePartition() throws Exception {
         var both = Set.of(P0, P1);
-        assertEquals(Map.of(P0, 5L, P1, 7L), new TopicPosition.Earliest().resolve(both, lookup));
-        assertEquals(Map.of(P0, 100L, P1, 7L), new TopicPosition.Latest().resolve(both, lookup));
-        assertEquals(Map.of(P0, 50L, P1, 7L), new TopicPosition.At(50).resolve(both, lookup));
-        assertEquals(Map.of(P0, 5L, P1, 7L), new TopicPosition.At(0).resolve(both, lookup));
-        assertEquals(Map.of(P0, 100L, P1, 7L), new TopicPosition.At(5000).resolve(both, lookup));
-        assertEquals(Map.of(P0, 90L, P1, 7L), new TopicPosition.Last(10).resolve(both, lookup));
-        assertEquals(Map.of(P0, 5L, P1, 7L), new TopicPosition.Last(Long.MAX_VALUE).resolve(both, lookup));
+        assertEquals(Map.of(P0, 5L, P1, 7L), lookup.resolve(new TopicPosition.Earliest(), both));
+        assertEquals(Map.of(P0, 100L, P1, 7L), lookup.resolve(new TopicPosition.Latest(), both));
+        assertEquals(Map.of(P0, 50L, P1, 7L), lookup.resolve(new TopicPosition.At(50), both));
+        assertEquals(Map.of(P0, 5L, P1, 7L), lookup.resolve(new TopicPosition.At(0), both));
+        assertEquals(Map.of(P0, 100L, P1, 7L), lookup.resolve(new TopicPosition.At(5000), both));
+        assertEquals(Map.of(P0, 90L, P1, 7L), lookup.resolve(new TopicPosition.Last(10), both));
+        assertEquals(Map.of(P0, 5L, P1, 7L), lookup.resolve(new TopicPosition.Last(Long.MAX_VALUE), both));
     }
 
     @Test
     void aTimeAfterTheLastRecordGivesTheEndOffset() throws Exception {
-        assertEquals(Map.of(P0, 42L, P1, 7L), new TopicPosition.Since(1).resolve(Set.of(P0, P1), lookup));
+        assertEquals(Map.of(P0, 42L, P1, 7L), lookup.resolve(new TopicPosition.Since(1), Set.of(P0, P1)));
     }
 }

@@ -45,18 +45,30 @@ public final class OffsetLookup {
     public static Map<Integer, Long> find(
             KafkaSession kafka, String topic, Collection<Integer> partitions, long timestamp)
             throws IOException, InterruptedException {
-        return find(kafka, topic, partitions, timestamp, false);
+        return find(kafka, topic, partitions, timestamp, IsolationLevel.READ_COMMITTED, false);
     }
 
     /// The same without the partitions that have no leader, or one that does not respond.
     public static Map<Integer, Long> findReachable(
             KafkaSession kafka, String topic, Collection<Integer> partitions, long timestamp)
             throws IOException, InterruptedException {
-        return find(kafka, topic, partitions, timestamp, true);
+        return find(kafka, topic, partitions, timestamp, IsolationLevel.READ_COMMITTED, true);
+    }
+
+    /// The end of each partition. With `READ_UNCOMMITTED`, it is after the messages of open transactions.
+    public static Map<Integer, Long> ends(
+            KafkaSession kafka, String topic, Collection<Integer> partitions, IsolationLevel isolation)
+            throws IOException, InterruptedException {
+        return find(kafka, topic, partitions, LATEST, isolation, false);
     }
 
     private static Map<Integer, Long> find(
-            KafkaSession kafka, String topic, Collection<Integer> partitions, long timestamp, boolean mayLeaveOut)
+            KafkaSession kafka,
+            String topic,
+            Collection<Integer> partitions,
+            long timestamp,
+            IsolationLevel isolation,
+            boolean mayLeaveOut)
             throws IOException, InterruptedException {
         var offsets = new TreeMap<Integer, Long>();
         var missing = new TreeSet<>(partitions);
@@ -68,14 +80,8 @@ public final class OffsetLookup {
             var code = Errors.LEADER_NOT_AVAILABLE;
             for (var leader : byLeader.entrySet()) {
                 try {
-                    for (var found : ask(
-                            kafka,
-                            leader.getKey(),
-                            topic,
-                            leader.getValue(),
-                            timestamp,
-                            IsolationLevel.READ_COMMITTED,
-                            timeout)) {
+                    for (var found :
+                            ask(kafka, leader.getKey(), topic, leader.getValue(), timestamp, isolation, timeout)) {
                         var result = Errors.forCode(found.errorCode());
                         if (result == Errors.NONE) {
                             offsets.put(found.partitionIndex(), found.offset());
@@ -104,7 +110,7 @@ public final class OffsetLookup {
         });
         if (without.isEmpty()) return offsets;
         offsets.keySet().removeAll(without);
-        offsets.putAll(find(kafka, topic, without, LATEST, mayLeaveOut));
+        offsets.putAll(find(kafka, topic, without, LATEST, isolation, mayLeaveOut));
         return offsets;
     }
 

@@ -17,12 +17,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
@@ -31,6 +35,11 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -47,6 +56,9 @@ public final class TopicInMemory extends TestSession {
     private Errors error = Errors.NONE;
     private final Set<Integer> silentNodes = new HashSet<>();
     private final Set<Integer> corruptPartitions = new HashSet<>();
+    private final Map<Integer, Long> startOffsets = new TreeMap<>();
+    private final Map<Integer, Long> stableEnds = new TreeMap<>();
+    private final Map<Integer, Long> committed = new TreeMap<>();
     private int lostResponses;
 
     public TopicInMemory() {
@@ -60,6 +72,24 @@ public final class TopicInMemory extends TestSession {
         for (var value : values) records.add(new SimpleRecord(records.size(), null, value.getBytes(UTF_8)));
         partitions.put(partition, records);
         change(new PartitionCreated(ID, partition, PartitionState.ofReplicas(List.of(partition))));
+        return this;
+    }
+
+    /// The messages before `offset` are deleted.
+    public TopicInMemory withStart(int partition, long offset) {
+        startOffsets.put(partition, offset);
+        return this;
+    }
+
+    /// The messages from `offset` on belong to a transaction that has not ended.
+    public TopicInMemory withOpenTransaction(int partition, long offset) {
+        stableEnds.put(partition, offset);
+        return this;
+    }
+
+    /// Every group has committed this offset.
+    public TopicInMemory withCommitted(int partition, long offset) {
+        committed.put(partition, offset);
         return this;
     }
 
@@ -105,6 +135,9 @@ public final class TopicInMemory extends TestSession {
                     case FetchRequestData fetch -> fetch(fetch);
                     case ListOffsetsRequestData lookup -> offsets(lookup);
                     case MetadataRequestData _ -> metadata();
+                    case FindCoordinatorRequestData _ ->
+                        new FindCoordinatorResponseData().setCoordinators(List.of(new Coordinator().setNodeId(0)));
+                    case OffsetFetchRequestData _ -> committedOffsets();
                     default -> throw new IllegalArgumentException(api.toString());
                 });
     }
@@ -115,10 +148,26 @@ public final class TopicInMemory extends TestSession {
         return new MetadataResponseData().setTopics(topics);
     }
 
+    private OffsetFetchResponseData committedOffsets() {
+        var topic = new OffsetFetchResponseTopics().setName(NAME);
+        committed.forEach((partition, offset) -> topic.partitions()
+                .add(new OffsetFetchResponsePartitions()
+                        .setPartitionIndex(partition)
+                        .setCommittedOffset(offset)));
+        return new OffsetFetchResponseData()
+                .setGroups(List.of(new OffsetFetchResponseGroup().setTopics(List.of(topic))));
+    }
+
     private FetchResponseData fetch(FetchRequestData request) {
         var found = new ArrayList<PartitionData>();
         for (var wanted : request.topics().getFirst().partitions()) {
             var all = partitions.getOrDefault(wanted.partition(), List.of());
+            if (wanted.fetchOffset() < startOffsets.getOrDefault(wanted.partition(), 0L)) {
+                found.add(new PartitionData()
+                        .setPartitionIndex(wanted.partition())
+                        .setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code()));
+                continue;
+            }
             var next = all.subList((int) wanted.fetchOffset(), all.size()).toArray(new SimpleRecord[0]);
             found.add(new PartitionData()
                     .setPartitionIndex(wanted.partition())
@@ -139,12 +188,16 @@ public final class TopicInMemory extends TestSession {
     private ListOffsetsResponseData offsets(ListOffsetsRequestData request) {
         var found = new ArrayList<ListOffsetsPartitionResponse>();
         for (var wanted : request.topics().getFirst().partitions()) {
-            int end =
+            long start = startOffsets.getOrDefault(wanted.partitionIndex(), 0L);
+            long end =
                     partitions.getOrDefault(wanted.partitionIndex(), List.of()).size();
+            if (request.isolationLevel() == IsolationLevel.READ_COMMITTED.id())
+                end = stableEnds.getOrDefault(wanted.partitionIndex(), end);
+            long offset = wanted.timestamp() == OffsetLookup.LATEST ? end : Math.clamp(wanted.timestamp(), start, end);
             found.add(new ListOffsetsPartitionResponse()
                     .setPartitionIndex(wanted.partitionIndex())
                     .setErrorCode(error.code())
-                    .setOffset(wanted.timestamp() == OffsetLookup.EARLIEST ? 0 : end));
+                    .setOffset(offset));
         }
         return new ListOffsetsResponseData()
                 .setTopics(List.of(new ListOffsetsTopicResponse().setName(NAME).setPartitions(found)));

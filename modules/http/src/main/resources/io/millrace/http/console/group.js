@@ -60,8 +60,20 @@ export async function show(container, {parts, signal, fail}) {
 }
 
 const TARGETS = {
-  earliest: 'the first message', latest: 'the end: skip all', time: 'a time', shift: 'some messages back or on', offset: 'an offset',
+  earliest: 'the first message', latest: 'the end: skip all', time: 'a time', shift: 'some messages back or on',
+  last: 'some messages before the end', offset: 'an offset',
 };
+
+/// One of the targets, with the value of its input, as the API spells it.
+function place(target, value) {
+  switch (target) {
+    case 'time': return String(new Date(value).getTime());
+    case 'shift': return `committed${value < 0 ? '' : '+'}${Number(value)}`;
+    case 'last': return `end-${Number(value)}`;
+    case 'offset': return `offset:${Number(value)}`;
+    default: return target;
+  }
+}
 
 /// Asks where to, shows what would change, and changes it.
 function reset(group, offsets, members, onMoved) {
@@ -70,6 +82,7 @@ function reset(group, offsets, members, onMoved) {
   const inputs = {
     time: h('input', {name: 'time', type: 'datetime-local', step: 1, 'aria-label': 'Time'}),
     shift: h('input', {name: 'shift', type: 'number', value: '-100', 'aria-label': 'Messages'}),
+    last: h('input', {name: 'last', type: 'number', min: 0, value: '100', 'aria-label': 'Messages before the end'}),
     offset: h('input', {name: 'offset', type: 'number', min: 0, value: '0', 'aria-label': 'Offset'}),
   };
   const preview = h('div', {class: 'preview', role: 'status'});
@@ -80,9 +93,7 @@ function reset(group, offsets, members, onMoved) {
   const body = isPreview => ({
     topic: topic.value,
     ...(partition.value === '' ? {} : {partition: Number(partition.value)}),
-    to: to.value === 'time' ? String(new Date(inputs.time.value).getTime())
-      : to.value === 'shift' ? `${inputs.shift.value < 0 ? '' : '+'}${Number(inputs.shift.value)}`
-        : to.value === 'offset' ? `offset:${Number(inputs.offset.value)}` : to.value,
+    to: place(to.value, inputs[to.value]?.value),
     dry_run: isPreview,
   });
   const request = isPreview => send('POST', path`consumer-groups/${group}/offsets/reset`, {body: body(isPreview)});

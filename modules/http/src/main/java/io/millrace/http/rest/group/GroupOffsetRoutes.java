@@ -7,6 +7,7 @@ import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.group.ShareGroupRequests.Progress;
 import io.millrace.client.group.UnreadMessages;
+import io.millrace.client.group.UnreadMessages.Lag;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.http.rest.group.OffsetsToCommit.Partition;
 import io.millrace.http.rest.route.JsonOutput;
@@ -47,34 +48,20 @@ public final class GroupOffsetRoutes {
                 : Map.<String, Map<Integer, Progress>>of();
         committed.putAll(ShareGroupRequests.offsets(progress));
         request.option("topic").ifPresent(topic -> committed.keySet().retainAll(Set.of(topic)));
-        var ends = new TreeMap<String, Map<Integer, Long>>();
+        var lags = new TreeMap<String, Map<Integer, Lag>>();
         for (var topic : committed.entrySet())
-            if (kafka.image().readableTopic(topic.getKey()).isPresent())
-                ends.put(
-                        topic.getKey(),
-                        OffsetLookup.findReachable(
-                                kafka, topic.getKey(), topic.getValue().keySet(), OffsetLookup.LATEST));
-        var ages = new TreeMap<String, Map<Integer, Long>>();
-        for (var topic : ends.entrySet())
-            ages.put(
-                    topic.getKey(),
-                    UnreadMessages.agesSeconds(
-                            kafka, topic.getKey(), committed.getOrDefault(topic.getKey(), Map.of()), topic.getValue()));
+            lags.put(topic.getKey(), UnreadMessages.lags(kafka, topic.getKey(), topic.getValue()));
+
         return RestResponse.json(200, out -> {
             out.startObject().field("group_id", group).startArray("offsets");
             committed.forEach((topic, partitions) -> partitions.forEach((partition, offset) -> {
-                // there is none if the topic was deleted, or has no leader
-                var end = Optional.ofNullable(ends.getOrDefault(topic, Map.of()).get(partition));
+                var lag = lags.getOrDefault(topic, Map.of()).getOrDefault(partition, Lag.UNKNOWN);
                 var shared = progress.getOrDefault(topic, Map.of()).get(partition);
                 write(topic, partition, offset, out);
-                out.optionalField("end_offset", end)
-                        .optionalField(
-                                "lag",
-                                shared == null ? end.map(known -> Math.max(0, known - offset.offset())) : shared.lag());
-                var age = ages.getOrDefault(topic, Map.of()).get(partition);
-                if (age == null) out.nullField("lag_seconds");
-                else out.field("lag_seconds", age);
-                out.endObject();
+                out.optionalField("end_offset", Optional.ofNullable(lag.endOffset()))
+                        .optionalField("lag", shared == null ? Optional.ofNullable(lag.messages()) : shared.lag())
+                        .optionalField("lag_seconds", Optional.ofNullable(lag.seconds()))
+                        .endObject();
             }));
             out.endArray().endObject();
         });

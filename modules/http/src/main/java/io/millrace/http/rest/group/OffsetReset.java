@@ -5,6 +5,10 @@ import io.millrace.client.KafkaSession;
 import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.offset.OffsetBounds;
+import io.millrace.client.offset.OffsetMove;
+import io.millrace.client.offset.ResetTarget;
+import io.millrace.client.offset.TopicPosition;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.http.rest.route.Problem;
@@ -13,7 +17,7 @@ import io.millrace.http.rest.route.RequestTime;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +25,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `POST /api/v1/consumer-groups/{group}/offsets/reset`: moves the committed offsets of a group in a topic, or
@@ -30,21 +37,12 @@ public final class OffsetReset {
     private static final String EXAMPLE =
             "for example {\"topic\": \"orders\", \"to\": \"2026-12-24T18:00:00Z\", \"dry_run\": true}";
     private static final Pattern SHIFT = Pattern.compile("[+-][0-9]{1,18}");
-    private static final Pattern OFFSET = Pattern.compile("offset:[0-9]{1,18}");
 
     /// What the client wants.
     ///
     /// @param partition -1 for all of the topic
-    /// @param to        `earliest`, `latest`, a time, `offset:18`, or `-100` to read 100 messages again
+    /// @param to        see [#target]
     private record Wanted(String topic, int partition, String to, boolean isPreview) {}
-
-    /// @param from empty if the group had no offset
-    private record Move(int partition, Optional<Committed> from, long to) {
-
-        boolean isChange() {
-            return from.isEmpty() || from.get().offset() != to;
-        }
-    }
 
     private OffsetReset() {}
 
@@ -59,7 +57,10 @@ public final class OffsetReset {
                 isShared ? ShareGroupRequests.offsets(shareGroup.progress()) : coordinator.committed(kafka, Map.of());
         var moves = moves(kafka, wanted, committed.getOrDefault(wanted.topic(), Map.of()));
         var changed = new TreeMap<Integer, Committed>();
-        for (var move : moves) if (move.isChange()) changed.put(move.partition(), new Committed(move.to(), ""));
+        for (var move : moves) {
+            var to = move.toOffset();
+            if (to != null && !move.isNoOp()) changed.put(move.partition().partition(), new Committed(to, ""));
+        }
         if (!wanted.isPreview() && !changed.isEmpty())
             requireMoved(
                     coordinator,
@@ -74,9 +75,9 @@ public final class OffsetReset {
                     .startArray("moves");
             for (var move : moves)
                 out.startObject()
-                        .field("partition", move.partition())
-                        .optionalField("from", move.from().map(Committed::offset))
-                        .field("to", move.to())
+                        .field("partition", move.partition().partition())
+                        .optionalField("from", Optional.ofNullable(move.fromOffset()))
+                        .optionalField("to", Optional.ofNullable(move.toOffset()))
                         .endObject();
             out.endArray().endObject();
         });
@@ -100,7 +101,7 @@ public final class OffsetReset {
         return new Wanted(topic, partition, to, isPreview);
     }
 
-    private static List<Move> moves(KafkaSession kafka, Wanted wanted, Map<Integer, Committed> committed)
+    private static List<OffsetMove> moves(KafkaSession kafka, Wanted wanted, Map<Integer, Committed> committed)
             throws Problem, IOException, InterruptedException {
         var topic = PartitionLeaders.require(kafka, wanted.topic());
         var partitions = new TreeSet<Integer>();
@@ -109,38 +110,45 @@ public final class OffsetReset {
             PartitionLeaders.requirePartition(kafka, topic, wanted.partition());
             partitions.retainAll(Set.of(wanted.partition()));
         }
-        boolean isShift = SHIFT.matcher(wanted.to()).matches();
-        if (isShift) partitions.retainAll(committed.keySet());
-        var firsts = OffsetLookup.find(kafka, topic.name(), partitions, OffsetLookup.EARLIEST);
-        var ends = OffsetLookup.find(kafka, topic.name(), partitions, OffsetLookup.LATEST);
-        var targets = isShift || OFFSET.matcher(wanted.to()).matches()
-                ? Map.<Integer, Long>of()
-                : switch (wanted.to()) {
-                    case "earliest" -> firsts;
-                    case "latest" -> ends;
-                    default -> OffsetLookup.find(kafka, topic.name(), partitions, time(wanted.to()));
-                };
-        var moves = new ArrayList<Move>();
-        for (int partition : partitions) {
-            var from = Optional.ofNullable(committed.get(partition));
-            long first = firsts.getOrDefault(partition, 0L);
-            long target;
-            if (isShift) target = from.map(Committed::offset).orElse(first) + Long.parseLong(wanted.to());
-            else if (targets.isEmpty()) target = Long.parseLong(wanted.to().substring("offset:".length()));
-            else target = targets.getOrDefault(partition, first);
-            long end = Math.max(first, ends.getOrDefault(partition, first));
-            moves.add(new Move(partition, from, Math.clamp(target, first, end)));
-        }
-        return moves;
+        var target = target(wanted.to(), System.currentTimeMillis());
+        if (target instanceof ResetTarget.Shift) partitions.retainAll(committed.keySet());
+
+        var name = topic.name();
+        var bounds = OffsetBounds.of(
+                name,
+                OffsetLookup.find(kafka, name, partitions, OffsetLookup.EARLIEST),
+                OffsetLookup.ends(kafka, name, partitions, isolation(wanted.to())));
+        var timeMs = target.timestampMs();
+        Map<Integer, Long> offsetsAtTime =
+                timeMs.isPresent() ? OffsetLookup.find(kafka, name, partitions, timeMs.get()) : Map.of();
+        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        committed.forEach((partition, offset) ->
+                offsets.put(new TopicPartition(name, partition), new OffsetAndMetadata(offset.offset())));
+        var selected = partitions.stream()
+                .map(partition -> new TopicPartition(name, partition))
+                .toList();
+        return target.plan(selected, offsets, bounds, OffsetBounds.inTopic(name, offsetsAtTime));
     }
 
-    /// The time to which the offsets go.
-    static long time(String to) throws Problem {
+    /// Reads a [ResetTarget]. Numbers have other meanings than in the command line: with a sign, a number is a
+    /// distance from the committed offset, and without a sign it is a time in milliseconds.
+    static ResetTarget target(String to, long nowMs) throws Problem {
+        if (SHIFT.matcher(to).matches()) return new ResetTarget.Shift(Long.parseLong(to));
         return RequestTime.parse(to)
+                .<ResetTarget>map(timeMs -> new ResetTarget.ToPosition(new TopicPosition.Since(timeMs)))
+                .or(() -> ResetTarget.parse(to, nowMs))
+                .filter(target -> target.timestampMs().orElse(0L) >= 0)
                 .orElseThrow(() -> Problem.invalid(
                         "a reset cannot go to '%s'".formatted(to),
                         "to is earliest, latest, a time such as 2026-12-24T18:00:00Z, an offset such as offset:18,"
-                                + " or -100 to go back 100 messages"));
+                                + " end-100 for the last 100 messages, or committed-100 to go back 100 messages"));
+    }
+
+    /// Partitions end before their open transactions in this API. But `end-100` and `committed+100` must give the
+    /// same offsets as in the command line, where open transactions count.
+    private static IsolationLevel isolation(String to) {
+        boolean namesOrigin = to.startsWith("end-") || to.startsWith("committed");
+        return namesOrigin ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
     }
 
     /// @param codes the results by partition

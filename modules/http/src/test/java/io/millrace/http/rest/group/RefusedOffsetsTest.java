@@ -34,7 +34,7 @@ final class RefusedOffsetsTest {
 
     @Test
     void aResetToAnUnknownPlaceNamesThePlaces() {
-        var problem = assertThrows(Problem.class, () -> OffsetReset.time("begin"));
+        var problem = assertThrows(Problem.class, () -> OffsetReset.target("begin", 0));
         var document = UTF_8.decode(RestResponse.problem(problem).body()).toString();
         for (var place : new String[] {"earliest", "latest", "offset:18", "-100"})
             assertTrue(document.contains(place), document);

@@ -1,4 +1,4 @@
-package io.millrace.cli.group;
+package io.millrace.client.offset;
 
 import java.util.Objects;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -9,22 +9,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param from null if there was none
 /// @param to   null if it is deleted
-record OffsetMove(
+public record OffsetMove(
         TopicPartition partition,
         @Nullable OffsetAndMetadata from,
         @Nullable OffsetAndMetadata to) {
 
-    boolean isNoOp() {
+    /// Whether the group has this offset already.
+    public boolean isNoOp() {
         return Objects.equals(from, to);
     }
 
-    @Nullable
-    Long fromOffset() {
+    public @Nullable Long fromOffset() {
         return from == null ? null : Long.valueOf(from.offset());
     }
 
-    @Nullable
-    Long toOffset() {
+    public @Nullable Long toOffset() {
         return to == null ? null : Long.valueOf(to.offset());
     }
 }

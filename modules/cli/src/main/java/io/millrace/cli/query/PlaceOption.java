@@ -1,0 +1,30 @@
+package io.millrace.cli.query;
+
+import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.client.offset.ResetTarget;
+import io.millrace.client.offset.TopicPosition;
+
+/// Reads the options that take a PLACE, such as `--from` and `--to`.
+public final class PlaceOption {
+
+    private static final String HINT =
+            "use earliest, latest, an offset, -N for the last N, -1h, or a time such as 2026-11-21T08:00:00Z";
+
+    private PlaceOption() {}
+
+    /// @param nowMs the current time, from which durations such as `-1h` are subtracted
+    public static TopicPosition position(String text, long nowMs) throws CommandException {
+        return TopicPosition.parse(text, nowMs).orElseThrow(() -> invalid(text, HINT));
+    }
+
+    /// A position, or a distance from the committed offsets.
+    public static ResetTarget resetTarget(String text, long nowMs) throws CommandException {
+        return ResetTarget.parse(text, nowMs)
+                .orElseThrow(() -> invalid(text, HINT + "; committed-N goes back N offsets"));
+    }
+
+    private static CommandException invalid(String text, String hint) {
+        return new CommandException(ExitCode.USAGE, "'" + text + "' is not a place in a topic", hint);
+    }
+}

@@ -1,0 +1,5 @@
+/// Tests of `client.offset`.
+@NullMarked
+package io.millrace.client.offset;
+
+import org.jspecify.annotations.NullMarked;
