@@ -3,9 +3,8 @@ package io.millrace.cli.dlq;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.client.deadletter.Redrive;
-import io.millrace.client.deadletter.RedriveProgress;
+import io.millrace.client.deadletter.RedriveBatch;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,26 +24,24 @@ final class RedriveTransaction {
     static final Map<String, Object> PRODUCER_PROPERTIES = Map.of(
             "acks", "all", "enable.idempotence", "true", "max.request.size", 64 << 20, "buffer.memory", 128L << 20);
 
-    private static final int MAX_RECORDS = 500;
     private static final long MAX_BYTES = 8 << 20;
 
     private final Producer<byte[], byte[]> producer;
     private final DeadLetterReader reader;
     private final String topic;
-    private final List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();
-    private long sizeBytes;
+    private final RedriveBatch<ProducerRecord<byte[], byte[]>> batch;
 
     RedriveTransaction(Producer<byte[], byte[]> producer, DeadLetterReader reader, String topic) {
         this.producer = producer;
         this.reader = reader;
         this.topic = topic;
+        this.batch = new RedriveBatch<>(reader.states(), MAX_BYTES);
     }
 
     /// Adds a record, and commits if the transaction is large enough.
     void add(Redrive.SourceRecord record) throws CommandException {
-        records.add(ClientRecords.toProducerRecord(record));
-        sizeBytes += sizeOf(record.key()) + sizeOf(record.value());
-        if (records.size() >= MAX_RECORDS || sizeBytes >= MAX_BYTES) commit();
+        batch.add(ClientRecords.toProducerRecord(record), sizeOf(record.key()) + sizeOf(record.value()));
+        if (batch.isFull()) commit();
     }
 
     private static long sizeOf(@Nullable ByteBuffer bytes) {
@@ -53,10 +50,21 @@ final class RedriveTransaction {
 
     /// Sends everything that was added, and stores the progress.
     void commit() throws CommandException {
+        switch (batch.take()) {
+            case RedriveBatch.Nothing<?> _ -> {}
+            case RedriveBatch.Commit(var records, var progress) -> send(records, progress);
+            case RedriveBatch.TooManyGaps(int partition, long firstOffset) ->
+                throw new CommandException(
+                        ExitCode.FAILED,
+                        "too many single records of partition %d were left out to remember them".formatted(partition),
+                        "redrive or purge its oldest records first, those from offset " + firstOffset);
+        }
+    }
+
+    private void send(List<ProducerRecord<byte[], byte[]>> records, Map<Integer, OffsetAndMetadata> progress)
+            throws CommandException {
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
-        for (var change : reader.states().takeChanges().entrySet())
-            offsets.put(new TopicPartition(topic, change.getKey()), offset(change.getKey(), change.getValue()));
-        if (offsets.isEmpty()) return;
+        progress.forEach((partition, offset) -> offsets.put(new TopicPartition(topic, partition), offset));
         try {
             producer.beginTransaction();
             for (var record : records) {
@@ -74,8 +82,6 @@ final class RedriveTransaction {
             abort(e);
             throw e;
         }
-        records.clear();
-        sizeBytes = 0;
     }
 
     /// Often fails for the same reason as the commit, which is what the user has to know. Then the next redrive
@@ -86,15 +92,5 @@ final class RedriveTransaction {
         } catch (KafkaException e) {
             cause.addSuppressed(e);
         }
-    }
-
-    private static OffsetAndMetadata offset(int partition, RedriveProgress progress) throws CommandException {
-        var metadata = progress.metadata();
-        if (metadata.length() > RedriveProgress.MAX_METADATA_LENGTH)
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "too many single records of partition %d were left out to remember them".formatted(partition),
-                    "redrive or purge its oldest records first, those from offset " + progress.offset());
-        return new OffsetAndMetadata(progress.offset(), metadata);
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterOrigin;
 import io.millrace.client.deadletter.DeadLetterSelection;
 import io.millrace.client.deadletter.Redrive;
+import io.millrace.client.deadletter.RedriveBatch;
 import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.produce.TransactionalProducer;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class RedriveRoute {
 
     private static final String EXAMPLE = "for example {\"reason\": \"timeout\", \"dry_run\": true}";
-    private static final int MESSAGES_PER_TRANSACTION = 500;
     private static final long BYTES_PER_TRANSACTION = 4 << 20;
 
     /// What to send.
@@ -59,6 +60,9 @@ public final class RedriveRoute {
         }
     }
 
+    /// A message with the partition that it goes to.
+    private record Outgoing(Target target, LogRecord message) {}
+
     private final KafkaSession kafka;
     private final String topic;
     private final Wanted wanted;
@@ -66,12 +70,6 @@ public final class RedriveRoute {
 
     /// Null for a preview.
     private @Nullable TransactionalProducer producer;
-
-    /// The messages of the next transaction.
-    private final Map<Target, List<LogRecord>> batches = new LinkedHashMap<>();
-
-    private int messageCount;
-    private long sizeBytes;
 
     private RedriveRoute(KafkaSession kafka, String topic, Wanted wanted)
             throws Problem, IOException, InterruptedException {
@@ -96,14 +94,15 @@ public final class RedriveRoute {
             scan.awaitProgress();
         }
         var redrive = new Redrive(topic, wanted.selection(), wanted.max(), scan.states());
+        var batch = new RedriveBatch<Outgoing>(scan.states(), BYTES_PER_TRANSACTION);
         boolean isComplete;
         try {
             isComplete = scan.read(letter -> {
                 var message = select(redrive, letter);
-                if (message != null && !wanted.isPreview()) add(message);
+                if (message != null && !wanted.isPreview()) add(batch, message);
                 return !redrive.hasMore();
             });
-            commit();
+            commit(batch);
         } catch (Problem | IOException e) {
             abort(e);
             throw e;
@@ -173,7 +172,8 @@ public final class RedriveRoute {
     }
 
     /// Adds a message, and commits if the transaction is large enough.
-    private void add(Redrive.SourceRecord message) throws Problem, IOException, InterruptedException {
+    private void add(RedriveBatch<Outgoing> batch, Redrive.SourceRecord message)
+            throws Problem, IOException, InterruptedException {
         var key = message.key();
         int partition = message.partition();
         if (partition < 0)
@@ -181,35 +181,35 @@ public final class RedriveRoute {
                     ? 0
                     : Utils.toPositive(Utils.murmur2(Utils.toArray(key))) % partitionCount(message.topic());
         var record = new LogRecord(-1, System.currentTimeMillis(), key, message.value(), message.headers()).copy();
-        batches.computeIfAbsent(new Target(message.topic(), partition), _ -> new ArrayList<>())
-                .add(record);
-        messageCount++;
-        sizeBytes += record.sizeBytes();
-        if (messageCount >= MESSAGES_PER_TRANSACTION || sizeBytes >= BYTES_PER_TRANSACTION) commit();
+        batch.add(new Outgoing(new Target(message.topic(), partition), record), record.sizeBytes());
+        if (batch.isFull()) commit(batch);
     }
 
     /// Sends what was added, with the progress.
-    private void commit() throws Problem, IOException, InterruptedException {
-        var changes = scan.states().takeChanges();
-        if (producer == null || changes.isEmpty()) return;
-        var offsets = new TreeMap<Integer, Committed>();
-        for (var change : changes.entrySet()) {
-            var metadata = change.getValue().metadata();
-            if (metadata.length() > RedriveProgress.MAX_METADATA_LENGTH)
+    private void commit(RedriveBatch<Outgoing> batch) throws Problem, IOException, InterruptedException {
+        if (producer == null) return;
+        switch (batch.take()) {
+            case RedriveBatch.Nothing<?> _ -> {}
+            case RedriveBatch.Commit(var records, var progress) -> send(producer, records, progress);
+            case RedriveBatch.TooManyGaps(int partition, long firstOffset) ->
                 throw Problem.of(
                         409,
                         "conflict",
-                        "too many single messages of partition %d were left out to remember them"
-                                .formatted(change.getKey()),
-                        "redrive or purge its oldest messages first, those from offset "
-                                + change.getValue().offset());
-            offsets.put(change.getKey(), new Committed(change.getValue().offset(), metadata));
+                        "too many single messages of partition %d were left out to remember them".formatted(partition),
+                        "redrive or purge its oldest messages first, those from offset " + firstOffset);
         }
-        for (var batch : batches.entrySet()) producer.write(batch.getKey(), batch.getValue());
-        producer.commitOffsets(RedriveProgress.groupOf(topic), topic, offsets);
-        producer.end(true);
-        batches.clear();
-        messageCount = 0;
-        sizeBytes = 0;
+    }
+
+    private void send(TransactionalProducer sender, List<Outgoing> records, Map<Integer, OffsetAndMetadata> progress)
+            throws IOException, InterruptedException {
+        var byTarget = new LinkedHashMap<Target, List<LogRecord>>();
+        for (var record : records)
+            byTarget.computeIfAbsent(record.target(), _ -> new ArrayList<>()).add(record.message());
+        for (var messages : byTarget.entrySet()) sender.write(messages.getKey(), messages.getValue());
+        var offsets = new TreeMap<Integer, Committed>();
+        progress.forEach(
+                (partition, offset) -> offsets.put(partition, new Committed(offset.offset(), offset.metadata())));
+        sender.commitOffsets(RedriveProgress.groupOf(topic), topic, offsets);
+        sender.end(true);
     }
 }
