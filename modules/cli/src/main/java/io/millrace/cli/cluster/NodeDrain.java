@@ -11,6 +11,7 @@ import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.NodeSettingChange;
 import io.millrace.cli.query.PreferredLeaders;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.NodeState;
 import io.millrace.config.ServerSettings;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.time.Duration;
@@ -71,12 +72,12 @@ final class NodeDrain extends AdminCommand {
     public int execute(Admin admin) throws Exception {
         var nodes = NodeQueries.describeAll(admin);
         var node = NodeQueries.find(nodes, id);
-        if (node.state() == NodeQueries.State.FENCED) {
+        if (node.state() == NodeState.FENCED) {
             throw new CommandException(
                     ExitCode.FAILED, "node " + id + " is not up, so it leads nothing", "see: millrace node list");
         }
         if (undo) return undoDrain(admin, node);
-        if (nodes.stream().noneMatch(other -> other.id() != id && other.state() == NodeQueries.State.UP)) {
+        if (nodes.stream().noneMatch(other -> other.id() != id && other.state() == NodeState.UP)) {
             throw new CommandException(
                     ExitCode.FAILED, "no other node is up to take over from node " + id, "see: millrace node list");
         }

@@ -13,6 +13,7 @@ import io.millrace.cli.query.NodeContents;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.NodeSettingChange;
+import io.millrace.client.cluster.NodeState;
 import io.millrace.config.ServerSettings;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
@@ -94,7 +95,7 @@ final class NodeEmptying {
     private boolean isAnotherNodeUnavailable() throws Exception {
         return NodeQueries.describeAll(admin).stream()
                 .filter(other -> other.id() != node.id())
-                .anyMatch(other -> !other.takesReplicas() || other.state() == NodeQueries.State.DRAINED);
+                .anyMatch(other -> !other.takesReplicas() || other.state() == NodeState.DRAINED);
     }
 
     /// Fails if replicas would stay on the node. Nothing is changed then.

@@ -6,8 +6,8 @@ import io.millrace.cli.command.Json;
 import io.millrace.cli.query.BalanceQuery;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.NodeQueries.State;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.NodeState;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.util.List;
@@ -50,7 +50,7 @@ final class NodeRemove extends AdminCommand {
     public int execute(Admin admin) throws Exception {
         var nodes = NodeQueries.describeAll(admin);
         var node = NodeQueries.find(nodes, id);
-        boolean isStopped = node.state() == State.FENCED;
+        boolean isStopped = node.state() == NodeState.FENCED;
         var movesTo = mayReduceCopies ? EmptyNode.ANY_NODE_OR_NONE : EmptyNode.ANY_NODE;
         var emptying = new NodeEmptying(this, admin, node, movesTo);
         if (options.isDryRun) {
@@ -87,7 +87,7 @@ final class NodeRemove extends AdminCommand {
     /// its obstacles include the remedy.
     private Optional<String> alternative(BalancePlan plan, Admin admin, List<RegisteredNode> nodes) throws Exception {
         var stopped = nodes.stream()
-                .filter(node -> node.state() == State.FENCED)
+                .filter(node -> node.state() == NodeState.FENCED)
                 .map(RegisteredNode::id)
                 .toList();
         if (plan.obstacles().isEmpty() || stopped.contains(id)) return Optional.empty();

@@ -5,7 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Json;
 import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.NodeQueries.State;
+import io.millrace.client.cluster.NodeState;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +44,7 @@ final class NodeReplace extends AdminCommand {
         var nodes = NodeQueries.describeAll(admin);
         var node = NodeQueries.find(nodes, old);
         var target = NodeQueries.find(nodes, successor);
-        if (target.state() != State.UP
+        if (target.state() != NodeState.UP
                 || target.isCordoned()
                 || !target.movesTo().isEmpty())
             throw new CommandException(

@@ -5,6 +5,7 @@ import io.millrace.cli.command.Table;
 import io.millrace.cli.query.LogDir;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.NodeState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,7 +64,7 @@ final class NodeTable {
                 "port", broker.port(),
                 "rack", broker.rack(),
                 "state", row.node().state().format(),
-                "fenced", row.node().state() == NodeQueries.State.FENCED,
+                "fenced", row.node().state() == NodeState.FENCED,
                 "leads", row.leads(),
                 "holds", row.holds(),
                 "cordoned", row.node().isCordoned(),

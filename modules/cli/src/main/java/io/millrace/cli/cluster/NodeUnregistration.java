@@ -2,7 +2,7 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.NodeQueries.State;
+import io.millrace.client.cluster.NodeState;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -33,7 +33,7 @@ final class NodeUnregistration {
     /// @param request  sends one UnregisterBroker request, and throws the error of its response
     /// @param progress receives a line for the user
     static void remove(RegisteredNode node, Callable<?> request, Consumer<String> progress) throws Exception {
-        boolean isStopped = node.state() == State.FENCED;
+        boolean isStopped = node.state() == NodeState.FENCED;
         long deadlineNs = System.nanoTime() + HANDOVER_TIMEOUT.toNanos();
         for (int attempt = 1; ; attempt++) {
             try {

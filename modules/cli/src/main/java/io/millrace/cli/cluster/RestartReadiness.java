@@ -5,10 +5,10 @@ import io.millrace.cli.command.Json;
 import io.millrace.cli.query.ClusterFeatures;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.NodeQueries.State;
-import io.millrace.cli.query.PartitionHealth;
 import io.millrace.cli.query.QuorumState;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.NodeState;
+import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.model.VoterCount;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ record RestartReadiness(
     /// The nodes that cannot take over from another one. A node that cannot write to its disk serves no producers.
     static List<Integer> down(List<RegisteredNode> nodes) {
         return nodes.stream()
-                .filter(node -> node.state() != State.UP && node.state() != State.DRAINED)
+                .filter(node -> node.state() != NodeState.UP && node.state() != NodeState.DRAINED)
                 .map(RegisteredNode::id)
                 .toList();
     }

@@ -2,15 +2,14 @@ package io.millrace.cli.query;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
+import io.millrace.client.cluster.NodeState;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ServerSettings;
-import io.millrace.model.LogDirStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -34,25 +33,6 @@ public final class NodeQueries {
 
     private NodeQueries() {}
 
-    /// The state of a node, as printed in the column STATE.
-    public enum State {
-        UP,
-        /// Up, but leads no partitions: `node drain` has moved their leadership to other nodes.
-        DRAINED,
-        /// Up, but its disk is full: it takes no records, and leads only what no other node can lead.
-        FULL,
-        /// Up, but its disk does not respond, or did not until recently.
-        STALLED,
-        /// Not fenced by the controller, but does not respond to this client.
-        SILENT,
-        /// Fenced by the controller: it has stopped, the controller cannot reach it, or its disk has failed.
-        FENCED;
-
-        public String format() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
     /// A registered node and its state.
     ///
     /// @param diskProblem why it cannot write to its disk; empty if it can, or if it does not respond
@@ -61,9 +41,9 @@ public final class NodeQueries {
     ///                    respond
     /// @param logDirs     its log directories; empty if it does not respond
     public record RegisteredNode(
-            Node node, State state, String diskProblem, boolean isCordoned, String movesTo, List<LogDir> logDirs) {
+            Node node, NodeState state, String diskProblem, boolean isCordoned, String movesTo, List<LogDir> logDirs) {
 
-        public RegisteredNode(Node node, State state, String diskProblem) {
+        public RegisteredNode(Node node, NodeState state, String diskProblem) {
             this(node, state, diskProblem, false, "", List.of());
         }
 
@@ -75,7 +55,7 @@ public final class NodeQueries {
 
         /// Whether the node gets new replicas now.
         public boolean takesReplicas() {
-            return state != State.FENCED && !isCordoned && movesTo.isEmpty();
+            return state != NodeState.FENCED && !isCordoned && movesTo.isEmpty();
         }
 
         public int id() {
@@ -95,7 +75,7 @@ public final class NodeQueries {
             var logDirs = disks.getOrDefault(node.id(), List.of());
             var config = configs.get(node.id());
             var state = state(config, logDirs);
-            var readable = state == State.SILENT ? null : config;
+            var readable = state == NodeState.SILENT ? null : config;
             all.add(new RegisteredNode(
                     node,
                     state,
@@ -161,23 +141,19 @@ public final class NodeQueries {
                 .collect(Collectors.joining("; "));
     }
 
-    private static boolean hasDisk(List<LogDir> logDirs, LogDirStatus.State state) {
-        return logDirs.stream().anyMatch(logDir -> logDir.status().state() == state);
-    }
-
-    /// A node that is not fenced although a disk has failed works on with its other disks.
-    private static State state(@Nullable KafkaFuture<Config> config, List<LogDir> logDirs) throws Exception {
-        if (config == null) return State.FENCED;
-        if (hasDisk(logDirs, LogDirStatus.State.STALLED)) return State.STALLED;
-        if (hasDisk(logDirs, LogDirStatus.State.FULL)) return State.FULL;
+    private static NodeState state(@Nullable KafkaFuture<Config> config, List<LogDir> logDirs) throws Exception {
+        if (config == null) return NodeState.FENCED;
+        var disks = logDirs.stream().map(LogDir::status).toList();
+        var byDisks = NodeState.ofRunning(disks, "");
+        if (byDisks != NodeState.UP) return byDisks; // its settings may take long
         try {
             var mayLead = AdminCommand.await(config).get(ServerSettings.LEADERSHIP_ALLOWED.name());
-            return mayLead != null && "false".equals(mayLead.value()) ? State.DRAINED : State.UP;
+            return NodeState.ofRunning(disks, mayLead == null || mayLead.value() == null ? "" : mayLead.value());
         } catch (RetriableException _) {
-            return State.SILENT;
+            return NodeState.SILENT;
         } catch (ApiException _) {
             // It responds, but the user is not authorized to read its settings.
-            return State.UP;
+            return NodeState.UP;
         }
     }
 }

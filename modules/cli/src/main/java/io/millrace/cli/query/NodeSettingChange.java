@@ -5,6 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.NodeRequest;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
+import io.millrace.client.cluster.NodeState;
 import io.millrace.config.ConfigKey;
 import java.time.Duration;
 import java.util.Collection;
@@ -30,7 +31,7 @@ public final class NodeSettingChange {
     /// @param value empty to remove the setting
     public static void set(Admin admin, RegisteredNode node, ConfigKey<?> key, String value) throws Exception {
         var name = key.name();
-        if (node.state() != NodeQueries.State.FENCED) {
+        if (node.state() != NodeState.FENCED) {
             var resource = NodeQueries.configResource(node.id());
             if (value.isEmpty()) ConfigTarget.alter(admin, resource, Map.of(), List.of(name));
             else ConfigTarget.alter(admin, resource, Map.of(name, value), List.of());

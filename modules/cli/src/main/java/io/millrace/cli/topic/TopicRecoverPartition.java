@@ -9,6 +9,7 @@ import io.millrace.cli.command.Json;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.NodeState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -135,8 +136,8 @@ final class TopicRecoverPartition extends AdminCommand {
         for (var replica : replicas) {
             if (replica.node().id() != largest
                     || !replica.isUp()
-                    || replica.node().state() == NodeQueries.State.UP) continue;
-            if (replicas.stream().noneMatch(other -> other.node().state() == NodeQueries.State.UP)) continue;
+                    || replica.node().state() == NodeState.UP) continue;
+            if (replicas.stream().noneMatch(other -> other.node().state() == NodeState.UP)) continue;
             throw new CommandException(
                     ExitCode.FAILED,
                     "node %d has the largest replica of %s, but is %s, so that another node would be elected"

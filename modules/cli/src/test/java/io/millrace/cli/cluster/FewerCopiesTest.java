@@ -3,7 +3,7 @@ package io.millrace.cli.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.NodeQueries.State;
+import io.millrace.client.cluster.NodeState;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,8 +34,8 @@ class FewerCopiesTest {
         return new Node(id, "10.0.0." + id, 9092);
     }
 
-    private static String afterRemovalOfNode1(State stateOfNode3) {
-        var nodes = Stream.of(State.FENCED, State.UP, stateOfNode3).toList();
+    private static String afterRemovalOfNode1(NodeState stateOfNode3) {
+        var nodes = Stream.of(NodeState.FENCED, NodeState.UP, stateOfNode3).toList();
         var registered = IntStream.range(0, 3)
                 .mapToObj(i -> new RegisteredNode(node(i + 1), nodes.get(i), ""))
                 .toList();
@@ -44,9 +44,9 @@ class FewerCopiesTest {
 
     @Test
     void onlyPartitionsThatNoOtherNodeCanCopyLoseOne() {
-        assertEquals("2 partitions will have 2 copies instead of 3", afterRemovalOfNode1(State.UP));
+        assertEquals("2 partitions will have 2 copies instead of 3", afterRemovalOfNode1(NodeState.UP));
         assertEquals(
                 "2 partitions will have 2 copies instead of 3, 1 partition will have 1 copy instead of 2",
-                afterRemovalOfNode1(State.FENCED));
+                afterRemovalOfNode1(NodeState.FENCED));
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.cli.query.LogDir;
 import io.millrace.cli.query.NodeQueries;
+import io.millrace.client.cluster.NodeState;
 import io.millrace.model.LogDirStatus;
 import java.util.List;
 import org.apache.kafka.common.Node;
@@ -17,7 +18,7 @@ class NodeTableTest {
         var failed = new LogDirStatus(LogDirStatus.State.FAILED, "the disk of /b has failed");
         var dirs = List.of(new LogDir("/a", 100, 40, LogDirStatus.WRITABLE), new LogDir("/b", -1, -1, failed));
         var node = new NodeQueries.RegisteredNode(
-                new Node(1, "localhost", 9092), NodeQueries.State.UP, failed.reason(), false, "", dirs);
+                new Node(1, "localhost", 9092), NodeState.UP, failed.reason(), false, "", dirs);
         var json = new NodeTable(List.of(node), List.of()).toJson().getFirst();
         assertEquals("up", json.get("state"));
         assertEquals("the disk of /b has failed", json.get("problem"));

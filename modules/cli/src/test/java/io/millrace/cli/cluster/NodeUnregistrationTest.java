@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.NodeQueries.State;
+import io.millrace.client.cluster.NodeState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,7 +19,7 @@ class NodeUnregistrationTest {
     private final Queue<Errors> responses = new ArrayDeque<>();
     private final List<String> progress = new ArrayList<>();
 
-    private void remove(State state, Errors... codes) throws Exception {
+    private void remove(NodeState state, Errors... codes) throws Exception {
         responses.addAll(List.of(codes));
         NodeUnregistration.remove(
                 new RegisteredNode(new Node(1, "localhost", 9092), state, ""),
@@ -33,7 +33,7 @@ class NodeUnregistrationTest {
     /// The node that is removed may be the controller, and then hands over to another one.
     @Test
     void aChangeOfTheControllerIsWaitedFor() throws Exception {
-        remove(State.UP, Errors.INVALID_REQUEST, Errors.NOT_CONTROLLER, Errors.NONE);
+        remove(NodeState.UP, Errors.INVALID_REQUEST, Errors.NOT_CONTROLLER, Errors.NONE);
 
         assertEquals(List.of(), List.copyOf(responses));
     }
@@ -41,20 +41,20 @@ class NodeUnregistrationTest {
     @Test
     void aLongWaitIsExplainedOnce() throws Exception {
         responses.addAll(Collections.nCopies(5, Errors.NOT_CONTROLLER));
-        remove(State.UP, Errors.NONE);
+        remove(NodeState.UP, Errors.NONE);
 
         assertEquals(List.of("waiting: " + Errors.NOT_CONTROLLER.message()), progress);
     }
 
     @Test
     void aNodeThatAnEarlierAttemptHasRemovedIsRemoved() throws Exception {
-        remove(State.UP, Errors.NOT_CONTROLLER, Errors.BROKER_ID_NOT_REGISTERED);
+        remove(NodeState.UP, Errors.NOT_CONTROLLER, Errors.BROKER_ID_NOT_REGISTERED);
 
         assertEquals(List.of(), List.copyOf(responses));
     }
 
     @Test
     void theRemovalOfAStoppedNodeFailsAtOnceWithoutAController() {
-        assertThrows(NotControllerException.class, () -> remove(State.FENCED, Errors.NOT_CONTROLLER));
+        assertThrows(NotControllerException.class, () -> remove(NodeState.FENCED, Errors.NOT_CONTROLLER));
     }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.NodeQueries.State;
-import io.millrace.cli.query.PartitionHealth;
+import io.millrace.client.cluster.NodeState;
+import io.millrace.client.cluster.PartitionHealth;
 import java.util.List;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
@@ -37,9 +37,9 @@ class RestartReadinessTest {
 
     @Test
     void aNodeThatCannotWriteToItsDiskIsNotReady() {
-        for (var state : State.values()) {
+        for (var state : NodeState.values()) {
             var node = new RegisteredNode(new Node(7, "localhost", 9092), state, "");
-            boolean isReady = state == State.UP || state == State.DRAINED;
+            boolean isReady = state == NodeState.UP || state == NodeState.DRAINED;
             assertEquals(isReady ? List.of() : List.of(7), RestartReadiness.down(List.of(node)), state.name());
         }
     }
@@ -65,6 +65,6 @@ class RestartReadinessTest {
     }
 
     private static RegisteredNode node(int id, String movesTo) {
-        return new RegisteredNode(new Node(id, "localhost", 9092), State.UP, "", false, movesTo, List.of());
+        return new RegisteredNode(new Node(id, "localhost", 9092), NodeState.UP, "", false, movesTo, List.of());
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.client.cluster;
 
-import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.ClusterLevel;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -75,17 +74,17 @@ public record ClusterProblem(Kind kind, String detail, String next) {
                                 .formatted(
                                         node.id(), each.logDir(), 100 - 100 * each.usableBytes() / each.totalBytes()),
                         FOR_MORE_SPACE));
-        if (node.state() == NodeStatus.State.FENCED)
+        if (node.state() == NodeState.FENCED)
             problems.add(new ClusterProblem(
                     Kind.NODE,
                     "node %d has stopped, or the controller cannot reach it".formatted(node.id()),
                     "start it again; if it is lost for good: millrace node remove " + node.id()));
-        else if (node.state() == NodeStatus.State.SILENT)
+        else if (node.state() == NodeState.SILENT)
             problems.add(new ClusterProblem(
                     Kind.NODE,
                     "node %d does not respond".formatted(node.id()),
                     "see whether it runs, and what its log says"));
-        else if (node.state() == NodeStatus.State.DRAINED && node.movesTo().isEmpty())
+        else if (node.state() == NodeState.DRAINED && node.movesTo().isEmpty())
             problems.add(new ClusterProblem(
                     Kind.DRAINED_NODE,
                     "node %d leads no partitions, because it was drained".formatted(node.id()),
@@ -93,7 +92,7 @@ public record ClusterProblem(Kind kind, String detail, String next) {
     }
 
     private static String nextForDisk(NodeStatus node) {
-        if (node.state() == NodeStatus.State.FULL) return FOR_MORE_SPACE;
+        if (node.state() == NodeState.FULL) return FOR_MORE_SPACE;
         return (node.lacksDisk() ? "mount or repair" : "repair") + " the disk, then restart the node";
     }
 
@@ -117,7 +116,8 @@ public record ClusterProblem(Kind kind, String detail, String next) {
         var late = new Selection();
         for (var topic : cluster.topics()) {
             for (var partition : topic.partitions()) {
-                if (partition.leaderId() < 0 || !TopicMetadata.isUnderReplicated(partition)) continue;
+                var health = PartitionHealth.ofMetadata(List.of(partition));
+                if (health.offline() > 0 || health.underReplicated() == 0) continue;
                 var missing = new TreeSet<>(partition.replicaNodes());
                 missing.removeAll(partition.isrNodes());
                 late.add(topic, partition, missing);

@@ -9,7 +9,6 @@ import io.millrace.wire.LogDirStatusField;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -27,27 +26,9 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /// @param disks    empty if it does not respond, or if the client may not see them
 /// @param settings by name; empty if it does not respond, or if the client may not see them
 public record NodeStatus(
-        DescribeClusterBroker node, State state, List<DescribeLogDirsResult> disks, Map<String, String> settings) {
+        DescribeClusterBroker node, NodeState state, List<DescribeLogDirsResult> disks, Map<String, String> settings) {
 
     private static final int DESCRIBE_CLUSTER = 2;
-
-    public enum State {
-        UP,
-        /// Up, but leads no partitions: its leadership was moved to other nodes.
-        DRAINED,
-        /// Up, but its disk is full.
-        FULL,
-        /// Up, but its disk does not respond.
-        STALLED,
-        /// Not fenced by the controller, but does not respond to this node.
-        SILENT,
-        /// It has stopped, the controller cannot reach it, or its disk has failed.
-        FENCED;
-
-        public String format() {
-            return name().toLowerCase(Locale.ROOT);
-        }
-    }
 
     /// What a node says of itself.
     private record Response(List<DescribeLogDirsResult> disks, Map<String, String> settings) {}
@@ -73,19 +54,16 @@ public record NodeStatus(
 
     private static NodeStatus of(DescribeClusterBroker node, Optional<Response> response) {
         var state = node.isFenced()
-                ? State.FENCED
-                : response.map(NodeStatus::stateOf).orElse(State.SILENT);
+                ? NodeState.FENCED
+                : response.map(NodeStatus::stateOf).orElse(NodeState.SILENT);
         var known = response.orElse(new Response(List.of(), Map.of()));
         return new NodeStatus(node, state, known.disks(), known.settings());
     }
 
-    private static State stateOf(Response response) {
-        for (var disk : response.disks()) {
-            var status = LogDirStatusField.read(disk);
-            if (!status.isWritable()) return status.state() == LogDirStatus.State.FULL ? State.FULL : State.STALLED;
-        }
-        boolean isDrained = "false".equals(response.settings().get(ServerSettings.LEADERSHIP_ALLOWED.name()));
-        return isDrained ? State.DRAINED : State.UP;
+    private static NodeState stateOf(Response response) {
+        return NodeState.ofRunning(
+                response.disks().stream().map(LogDirStatusField::read).toList(),
+                response.settings().getOrDefault(ServerSettings.LEADERSHIP_ALLOWED.name(), ""));
     }
 
     /// The disks without the partitions on them.
@@ -123,7 +101,7 @@ public record NodeStatus(
 
     /// Whether it runs without one of its log directories, whose disk has failed or is not mounted.
     boolean lacksDisk() {
-        if (state == State.FENCED || state == State.SILENT) return false;
+        if (state == NodeState.FENCED || state == NodeState.SILENT) return false;
         return disks.stream()
                 .map(LogDirStatusField::read)
                 .anyMatch(disk -> disk.state() == LogDirStatus.State.FAILED

@@ -1,6 +1,7 @@
 /// Asks for the state of the nodes and for settings, and finds what is wrong with a cluster.
 ///
-/// Calls block the thread of their request. Read [ClusterState] first, then [ClusterProblem].
+/// [NodeState] and [PartitionHealth] are pure, and the command line uses them too.
+/// Other calls block the thread of their request. Read [ClusterState] first, then [ClusterProblem].
 @NullMarked
 package io.millrace.client.cluster;
 

@@ -10,11 +10,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -76,14 +74,5 @@ public final class TopicMetadata {
         var response =
                 kafka.send(kafka.nodeId(), ApiKeys.METADATA, METADATA, request, MetadataResponseData.class, TIMEOUT);
         return List.copyOf(response.topics());
-    }
-
-    public static boolean isUnderReplicated(MetadataResponsePartition partition) {
-        return partition.isrNodes().size() < partition.replicaNodes().size();
-    }
-
-    public static long count(
-            List<MetadataResponsePartition> partitions, Predicate<MetadataResponsePartition> condition) {
-        return partitions.stream().filter(condition).count();
     }
 }

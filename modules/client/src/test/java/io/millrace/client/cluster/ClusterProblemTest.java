@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.client.cluster.ClusterProblem.Kind;
 import io.millrace.client.cluster.ClusterState.Quorum;
-import io.millrace.client.cluster.NodeStatus.State;
 import io.millrace.config.ServerSettings;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.LogDirStatus;
@@ -23,7 +22,7 @@ class ClusterProblemTest {
 
     private static final Optional<Quorum> QUORUM = Optional.of(new Quorum(Optional.of(1), List.of(1)));
 
-    private static NodeStatus node(int id, State state, List<DescribeLogDirsResult> disks) {
+    private static NodeStatus node(int id, NodeState state, List<DescribeLogDirsResult> disks) {
         return new NodeStatus(new DescribeClusterBroker().setBrokerId(id), state, disks, Map.of());
     }
 
@@ -52,7 +51,7 @@ class ClusterProblemTest {
 
     @Test
     void aHealthyClusterHasNone() {
-        assertEquals(List.of(), find(List.of(node(1, State.UP, List.of())), topic("1 12 12")));
+        assertEquals(List.of(), find(List.of(node(1, NodeState.UP, List.of())), topic("1 12 12")));
     }
 
     @Test
@@ -74,7 +73,7 @@ class ClusterProblemTest {
 
     @Test
     void aNodeComesBetweenThePartitionsThatCannotBeUsedAndTheOthers() {
-        var problems = find(List.of(node(2, State.FENCED, List.of())), topic("1 12 1", "- 2 2"));
+        var problems = find(List.of(node(2, NodeState.FENCED, List.of())), topic("1 12 1", "- 2 2"));
         assertEquals(
                 List.of(Kind.OFFLINE_PARTITIONS, Kind.NODE, Kind.UNDER_REPLICATED_PARTITIONS),
                 problems.stream().map(ClusterProblem::kind).toList());
@@ -85,7 +84,8 @@ class ClusterProblemTest {
         var disk = new DescribeLogDirsResult();
         LogDirStatusField.write(
                 new LogDirStatus(LogDirStatus.State.FAILED, "the disk of /data has failed"), disk, (short) 4);
-        var problems = find(List.of(node(1, State.FENCED, List.of(disk)), node(2, State.FENCED, List.of())), topic());
+        var problems =
+                find(List.of(node(1, NodeState.FENCED, List.of(disk)), node(2, NodeState.FENCED, List.of())), topic());
         assertEquals(
                 List.of(Kind.DISK, Kind.NODE),
                 problems.stream().map(ClusterProblem::kind).toList());
@@ -97,7 +97,7 @@ class ClusterProblemTest {
         for (var state : List.of(LogDirStatus.State.WRITABLE, LogDirStatus.State.FAILED)) {
             var disk = new DescribeLogDirsResult();
             LogDirStatusField.write(new LogDirStatus(state, "/disk2 was found empty"), disk, (short) 4);
-            var nodes = List.of(node(1, State.UP, List.of(disk)), node(2, State.FENCED, List.of()));
+            var nodes = List.of(node(1, NodeState.UP, List.of(disk)), node(2, NodeState.FENCED, List.of()));
             var problems = find(nodes, topic("- 1 ", "- 12 2"));
             assertEquals(
                     "mount or repair the disks of nodes that run without the log directory of these partitions, then"
@@ -113,22 +113,22 @@ class ClusterProblemTest {
     @Test
     void aDiskThatFillsUpIsNamedBeforeItIsFull() {
         var disk = new DescribeLogDirsResult().setLogDir("/data").setTotalBytes(1_000);
-        assertEquals(List.of(), find(List.of(node(1, State.UP, List.of(disk.setUsableBytes(100)))), topic()));
-        var problems = find(List.of(node(1, State.UP, List.of(disk.setUsableBytes(99)))), topic());
+        assertEquals(List.of(), find(List.of(node(1, NodeState.UP, List.of(disk.setUsableBytes(100)))), topic()));
+        var problems = find(List.of(node(1, NodeState.UP, List.of(disk.setUsableBytes(99)))), topic());
         assertEquals(
                 "node 1: the disk of /data is 91 % full", problems.getFirst().detail());
     }
 
     @Test
     void aDrainedNodeNamesTheCommandThatEndsIt() {
-        var problems = find(List.of(node(2, State.DRAINED, List.of())), topic());
+        var problems = find(List.of(node(2, NodeState.DRAINED, List.of())), topic());
         assertEquals(Kind.DRAINED_NODE, problems.getFirst().kind());
         assertEquals(
                 "after its maintenance: millrace node drain 2 --undo",
                 problems.getFirst().next());
         var emptied = new NodeStatus(
                 new DescribeClusterBroker().setBrokerId(2),
-                State.DRAINED,
+                NodeState.DRAINED,
                 List.of(),
                 Map.of(ServerSettings.REPLICAS_MOVE_TO.name(), "any"));
         assertEquals(List.of(), find(List.of(emptied), topic()), "it will be removed");

@@ -4,6 +4,7 @@ import io.millrace.client.cluster.ClusterProblem;
 import io.millrace.client.cluster.ClusterState;
 import io.millrace.client.cluster.ClusterState.Quorum;
 import io.millrace.client.cluster.NodeStatus;
+import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.route.JsonOutput;
 import io.millrace.http.rest.route.Problem;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.jspecify.annotations.Nullable;
@@ -46,12 +48,10 @@ public final class ClusterRoutes {
         node.isCordoned()
                 .ifPresentOrElse(isCordoned -> out.field("cordoned", isCordoned), () -> out.nullField("cordoned"));
         out.field("moves_to", emptyToNull(node.movesTo()))
-                .field("leaders", TopicMetadata.count(partitions, partition -> partition.leaderId() == id))
+                .field("leaders", count(partitions, partition -> partition.leaderId() == id))
                 .field(
                         "replicas",
-                        TopicMetadata.count(
-                                partitions,
-                                partition -> partition.replicaNodes().contains(id)))
+                        count(partitions, partition -> partition.replicaNodes().contains(id)))
                 .startArray("disks");
         for (var disk : node.disks()) write(disk, out);
         out.endArray().endObject();
@@ -81,7 +81,7 @@ public final class ClusterRoutes {
         var cluster = ClusterState.of(kafka);
         var level = kafka.image().level();
         var problems = ClusterProblem.find(cluster, level);
-        var partitions = cluster.partitions();
+        var health = PartitionHealth.ofMetadata(cluster.partitions());
         return RestResponse.json(200, out -> {
             out.startObject()
                     .field("cluster_id", kafka.image().clusterId())
@@ -91,11 +91,9 @@ public final class ClusterRoutes {
                     .field("supported_feature_level", ClusterLevel.NEWEST.number())
                     .field("nodes", cluster.nodes().size())
                     .field("topics", cluster.topics().size())
-                    .field("partitions", partitions.size())
-                    .field("offline_partitions", TopicMetadata.count(partitions, partition -> partition.leaderId() < 0))
-                    .field(
-                            "under_replicated_partitions",
-                            TopicMetadata.count(partitions, TopicMetadata::isUnderReplicated))
+                    .field("partitions", health.total())
+                    .field("offline_partitions", health.offline())
+                    .field("under_replicated_partitions", health.underReplicated())
                     .startArray("problems");
             for (var problem : problems)
                 out.startObject()
@@ -105,5 +103,10 @@ public final class ClusterRoutes {
                         .endObject();
             out.endArray().endObject();
         });
+    }
+
+    private static long count(
+            List<MetadataResponsePartition> partitions, Predicate<MetadataResponsePartition> condition) {
+        return partitions.stream().filter(condition).count();
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.topic;
 
+import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.cluster.Setting;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionSizes;
@@ -26,12 +27,9 @@ public final class TopicRoutes {
             out.startObject().startArray("topics");
             for (var topic : topics) {
                 writeSummary(topic, out.startObject());
-                out.field(
-                                "offline_partitions",
-                                TopicMetadata.count(topic.partitions(), partition -> partition.leaderId() < 0))
-                        .field(
-                                "under_replicated_partitions",
-                                TopicMetadata.count(topic.partitions(), TopicMetadata::isUnderReplicated))
+                var health = PartitionHealth.ofMetadata(topic.partitions());
+                out.field("offline_partitions", health.offline())
+                        .field("under_replicated_partitions", health.underReplicated())
                         .optionalField("size_bytes", sizes.ofTopic(topic.name()))
                         .endObject();
             }
