@@ -9,13 +9,13 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.SpellingSuggestion;
 import io.millrace.cli.command.StandardOutput;
 import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.cli.records.RecordRateLimiter;
 import io.millrace.client.offset.DurationText;
+import io.millrace.config.SpellingSuggestion;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -92,11 +92,11 @@ class FormatsTest {
     @Test
     void onlySimilarWordsAreSuggested() {
         var words = List.of("retention.ms", "retention.bytes", "cleanup.policy");
-        assertEquals(Optional.of("retention.ms"), SpellingSuggestion.suggest("retention.mss", words));
-        assertEquals(Optional.of("cleanup.policy"), SpellingSuggestion.suggest("clenup.polcy", words));
-        assertEquals(Optional.empty(), SpellingSuggestion.suggest("compression", words));
-        assertEquals(Optional.of("retention.ms"), SpellingSuggestion.suggest("reten", words));
-        assertEquals(Optional.empty(), SpellingSuggestion.suggest("re", words));
+        assertEquals(Optional.of("retention.ms"), SpellingSuggestion.suggestWord("retention.mss", words));
+        assertEquals(Optional.of("cleanup.policy"), SpellingSuggestion.suggestWord("clenup.polcy", words));
+        assertEquals(Optional.empty(), SpellingSuggestion.suggestWord("compression", words));
+        assertEquals(Optional.of("retention.ms"), SpellingSuggestion.suggestWord("reten", words));
+        assertEquals(Optional.empty(), SpellingSuggestion.suggestWord("re", words));
         assertEquals(3, SpellingSuggestion.editDistance("kitten", "sitting"));
     }
 

@@ -1,10 +1,12 @@
 package io.millrace.config;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the most similar valid name for a misspelled setting or flag.
+/// Finds the most similar valid name for a misspelled setting, flag, command or topic.
 public final class SpellingSuggestion {
 
     /// Longer names get no suggestion: they are no typing errors.
@@ -14,9 +16,13 @@ public final class SpellingSuggestion {
     /// single-character edits.
     private static final int PART_COST = 1;
 
+    /// Shorter prefixes match too many words.
+    private static final int MIN_PREFIX_LENGTH = 3;
+
     private SpellingSuggestion() {}
 
-    /// The most similar of `names`, or null when more than a third of the characters would have to change.
+    /// For settings, whose names have parts: the most similar of `names`, or null when more than a third of the
+    /// characters would have to change.
     public static @Nullable String suggest(String given, Collection<String> names) {
         if (given.length() > MAX_LENGTH) return null;
         var normalized = normalize(given);
@@ -56,8 +62,28 @@ public final class SpellingSuggestion {
         return lengthDifference != otherDifference ? lengthDifference < otherDifference : name.compareTo(other) < 0;
     }
 
+    /// The word in `valid` with the smallest edit distance to `typed`, which may be a third of its letters, or two
+    /// in a short word. Else the shortest word that starts with `typed`, such as `reset-offsets` for `reset`.
+    public static Optional<String> suggestWord(String typed, Collection<String> valid) {
+        String best = null;
+        int limit = Math.max(typed.length() / 3, Math.min(2, typed.length() / 2)) + 1;
+        for (var word : valid) {
+            int edits = editDistance(typed, word);
+            if (edits < limit) {
+                limit = edits;
+                best = word;
+            }
+        }
+        return Optional.ofNullable(best).or(() -> withPrefix(typed, valid));
+    }
+
+    private static Optional<String> withPrefix(String typed, Collection<String> valid) {
+        if (typed.length() < MIN_PREFIX_LENGTH) return Optional.empty();
+        return valid.stream().filter(word -> word.startsWith(typed)).min(Comparator.comparingInt(String::length));
+    }
+
     /// The edit distance: characters to insert, delete, replace or swap with their neighbour.
-    private static int editDistance(String a, String b) {
+    public static int editDistance(String a, String b) {
         int[] rowBeforePrevious = new int[b.length() + 1];
         int[] previousRow = new int[b.length() + 1];
         int[] row = new int[b.length() + 1];

@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.config.SpellingSuggestion;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +24,7 @@ public final class StateNames {
     private static <E extends Enum<E>> E parse(String text, List<E> all) {
         for (var constant : all) if (normalize(constant.name()).equals(normalize(text))) return constant;
         var names = all.stream().map(StateNames::format).toList();
-        var suggestion = SpellingSuggestion.suggest(text.toLowerCase(Locale.ROOT), names)
+        var suggestion = SpellingSuggestion.suggestWord(text.toLowerCase(Locale.ROOT), names)
                 .map(near -> "did you mean " + near + "?")
                 .orElse("use one of: " + String.join(", ", names));
         throw new TypeConversionException("'" + text + "' is not valid; " + suggestion);

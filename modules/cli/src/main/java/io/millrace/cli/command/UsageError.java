@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.config.SpellingSuggestion;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -39,7 +40,7 @@ public record UsageError(CommandSpec command, String problem, Optional<String> s
         var valid =
                 isOption ? command.optionsMap().keySet() : command.subcommands().keySet();
         var suggestion = KafkaToolHints.hintFor(command, word)
-                .or(() -> SpellingSuggestion.suggest(word, valid).map(near -> "did you mean " + near + "?"));
+                .or(() -> SpellingSuggestion.suggestWord(word, valid).map(near -> "did you mean " + near + "?"));
         if (isOption) return new UsageError(command, "unknown option '" + wrong + "'", suggestion);
         if (valid.isEmpty()) return new UsageError(command, "'" + wrong + "' is one argument too many", suggestion);
         return new UsageError(command, "unknown command '" + wrong + "'", suggestion);

@@ -2,7 +2,7 @@ package io.millrace.cli.query;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.SpellingSuggestion;
+import io.millrace.config.SpellingSuggestion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -107,7 +107,7 @@ public final class ConfigTarget {
     private static CommandException unknownSetting(ConfigResource resource, String key, Collection<String> valid) {
         return CommandException.notFound(
                 (isAllBrokers(resource) ? "brokers have" : format(resource) + " has") + " no setting " + key,
-                SpellingSuggestion.suggest(key, valid)
+                SpellingSuggestion.suggestWord(key, valid)
                         .map(near -> "did you mean: " + near)
                         .orElse(null));
     }

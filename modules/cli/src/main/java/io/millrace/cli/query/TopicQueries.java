@@ -4,7 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.Json;
-import io.millrace.cli.command.SpellingSuggestion;
+import io.millrace.config.SpellingSuggestion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -78,7 +78,7 @@ public final class TopicQueries {
     public static CommandException notFound(String name, Collection<String> known, String defaultHint) {
         return CommandException.notFound(
                 "topic " + name + " does not exist",
-                SpellingSuggestion.suggest(name, known)
+                SpellingSuggestion.suggestWord(name, known)
                         .map(near -> "did you mean: " + near)
                         .orElse(defaultHint));
     }

@@ -1,7 +1,7 @@
 package io.millrace.cli.query;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.SpellingSuggestion;
+import io.millrace.config.SpellingSuggestion;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -66,7 +66,7 @@ public final class UnknownNames {
         try {
             var names = existing.call();
             if (name.equals(ANY) || names.isEmpty() || names.contains(name)) return Optional.empty();
-            var next = SpellingSuggestion.suggest(name, names)
+            var next = SpellingSuggestion.suggestWord(name, names)
                     .map(near -> "did you mean " + near + "?" + (undo.isEmpty() ? "" : " To undo this: " + undo))
                     .orElse(otherwise);
             return Optional.of(missing.formatted(name) + (next.isEmpty() ? "" : "; " + next));

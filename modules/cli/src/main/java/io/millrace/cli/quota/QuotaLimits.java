@@ -4,7 +4,7 @@ import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.SpellingSuggestion;
+import io.millrace.config.SpellingSuggestion;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,7 +77,7 @@ final class QuotaLimits {
     private static String unknown(String name) {
         var firstWord = name.replaceFirst("_.*", "_");
         return "there is no quota " + name
-                + SpellingSuggestion.suggest(name, NAMES)
+                + SpellingSuggestion.suggestWord(name, NAMES)
                         .or(() -> NAMES.stream()
                                 .filter(known -> known.startsWith(firstWord))
                                 .findFirst())

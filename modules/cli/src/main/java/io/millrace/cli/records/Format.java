@@ -2,7 +2,7 @@ package io.millrace.cli.records;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.SpellingSuggestion;
+import io.millrace.config.SpellingSuggestion;
 import java.util.List;
 import java.util.Locale;
 
@@ -32,7 +32,7 @@ sealed interface Format {
                 throw new CommandException(
                         ExitCode.USAGE,
                         "unknown format '" + text + "'",
-                        SpellingSuggestion.suggest(text, NAMES)
+                        SpellingSuggestion.suggestWord(text, NAMES)
                                 .map(near -> "did you mean: " + near)
                                 .orElse("formats: " + String.join(", ", NAMES) + ", or a template with %v"));
         };
