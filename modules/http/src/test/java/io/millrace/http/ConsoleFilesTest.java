@@ -12,7 +12,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,10 @@ class ConsoleFilesTest {
 
     /// How the files name each other.
     private static final Pattern FILE = Pattern.compile("(?:/console/|from '\\./|import\\('\\./)([a-z-]+\\.[a-z]+)");
+
+    /// Any kind of import of another script.
+    private static final Pattern SCRIPT =
+            Pattern.compile("(?:from|import)\\s*\\(?['\"](?:\\./|/console/)([\\w-]+\\.js)");
 
     private static final int MAX_BYTES = 200_000;
 
@@ -52,6 +58,26 @@ class ConsoleFilesTest {
         }
         assertTrue(found.contains("messages.js"), found.toString());
         assertTrue(bytes < MAX_BYTES, bytes + " bytes");
+    }
+
+    @Test
+    void noScriptsImportEachOtherInACircle() throws IOException {
+        requireNoCycle("app.js", new ArrayList<>(), new HashSet<>());
+    }
+
+    /// @param importers the scripts through which `script` was reached
+    /// @param checked   the scripts from which no cycle can be reached
+    private void requireNoCycle(String script, List<String> importers, Set<String> checked) throws IOException {
+        assertFalse(importers.contains(script), () -> String.join(" > ", importers) + " > " + script);
+        if (checked.contains(script)) return;
+        var file = files.file("/console/" + script);
+        assertNotNull(file, script);
+        importers.add(script);
+        for (var imported :
+                SCRIPT.matcher(body(file.respond(new Headers()))).results().toList())
+            requireNoCycle(imported.group(1), importers, checked);
+        importers.removeLast();
+        checked.add(script);
     }
 
     @Test

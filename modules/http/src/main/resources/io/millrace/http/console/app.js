@@ -2,7 +2,8 @@
 
 import {h, replace, every} from './dom.js';
 import {get, login, logout, userName, whenLoginIsRequired} from './api.js';
-import {openDialog, field, problemText} from './dialog.js';
+import {openDialog, field} from './dialog.js';
+import {problemText} from './problem.js';
 import {command} from './command.js';
 import {mendButton} from './mend.js';
 

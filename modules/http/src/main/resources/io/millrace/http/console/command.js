@@ -1,7 +1,7 @@
 // Commands in texts, with a button that copies them.
 
 import {h} from './dom.js';
-import {note} from './dialog.js';
+import {note} from './note.js';
 
 /// A text in which everything from `millrace ...` on is a command.
 export function command(text) {

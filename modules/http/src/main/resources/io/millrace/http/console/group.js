@@ -4,7 +4,9 @@ import {h, every, replace} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {count, duration, plural} from './format.js';
-import {field, note, openDialog, problemText} from './dialog.js';
+import {field, openDialog} from './dialog.js';
+import {note} from './note.js';
+import {problemText} from './problem.js';
 import {link} from './topics.js';
 import {stateBadge, total} from './groups.js';
 

@@ -2,7 +2,8 @@
 
 import {h} from './dom.js';
 import {get, path, send} from './api.js';
-import {note, openDialog} from './dialog.js';
+import {openDialog} from './dialog.js';
+import {note} from './note.js';
 
 const MENDS = [
   {

@@ -3,7 +3,8 @@
 import {h, replace} from './dom.js';
 import {get, path, Problem} from './api.js';
 import {count, csv, plural, prettyJson, time} from './format.js';
-import {download, problemText} from './dialog.js';
+import {download} from './dialog.js';
+import {problemText} from './problem.js';
 import {link} from './topics.js';
 import {copyButton} from './command.js';
 import {produce} from './produce.js';

@@ -2,7 +2,8 @@
 
 import {h} from './dom.js';
 import {path, send} from './api.js';
-import {field, note, openDialog} from './dialog.js';
+import {field, openDialog} from './dialog.js';
+import {note} from './note.js';
 import {prettyJson} from './format.js';
 
 /// @param message is written again, as far as it is not changed; null for a new one

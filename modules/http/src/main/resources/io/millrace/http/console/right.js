@@ -1,8 +1,4 @@
-// The right that a request lacks, with a button that grants it for users who may do that.
-
-import {h} from './dom.js';
-import {get, send, userName} from './api.js';
-import {note, openDialog} from './dialog.js';
+// The right that a request lacks.
 
 /// The ACL that a command such as `millrace acl allow billing read topic orders` adds; null for other texts.
 export function missingRight(text) {
@@ -17,37 +13,4 @@ export function missingRight(text) {
     resource_type: type.replaceAll('-', '_'),
     resource_name: type === 'cluster' ? 'kafka-cluster' : name,
   };
-}
-
-/// Who may see the ACLs, by name. Others are not offered a button that would fail.
-const administrators = new Map();
-
-export function grantButton(text) {
-  const right = missingRight(text);
-  if (!right) return null;
-  const user = userName();
-  const button = h('button', {type: 'button', class: 'small', hidden: !administrators.get(user), click: () => grant(right)}, 'Grant');
-  if (!administrators.has(user)) {
-    administrators.set(user, false);
-    get('acls').then(() => {
-      administrators.set(user, true);
-      button.hidden = false;
-    }, () => {});
-  }
-  return button;
-}
-
-function grant(right) {
-  const isWithinDialog = document.querySelector('dialog[open]') !== null;
-  openDialog({
-    title: 'Grant this right?',
-    action: 'Grant it',
-    content: h('p', null, `${right.principal} may then ${right.operation.replaceAll('_', ' ')} `,
-      right.resource_type === 'cluster' ? 'the cluster' : [right.resource_type.replaceAll('_', ' '), ' ', h('code', null, right.resource_name)], '.'),
-    submit: async () => {
-      await send('POST', 'acls', {body: right});
-      note('Added the right');
-      if (!isWithinDialog) dispatchEvent(new HashChangeEvent('hashchange')); // shows the page again
-    },
-  });
 }

@@ -4,7 +4,9 @@ import {h, every, replace} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
 import {prettyJson} from './format.js';
-import {field, note, openDialog, problemText} from './dialog.js';
+import {field, openDialog} from './dialog.js';
+import {note} from './note.js';
+import {problemText} from './problem.js';
 import {copyButton} from './command.js';
 
 const LEVELS = ['BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE', 'NONE'];

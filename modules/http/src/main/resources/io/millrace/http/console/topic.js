@@ -4,7 +4,8 @@ import {h, every, replace} from './dom.js';
 import {get, send, path} from './api.js';
 import {Table} from './table.js';
 import {bytes, count, rate, plural} from './format.js';
-import {openDialog, field, note} from './dialog.js';
+import {openDialog, field} from './dialog.js';
+import {note} from './note.js';
 import {link} from './topics.js';
 import {showMessages} from './messages.js';
 

@@ -4,7 +4,8 @@ import {h, every} from './dom.js';
 import {get, send} from './api.js';
 import {Table} from './table.js';
 import {bytes, count} from './format.js';
-import {openDialog, field, note} from './dialog.js';
+import {openDialog, field} from './dialog.js';
+import {note} from './note.js';
 import {topicRates} from './metrics.js';
 
 export async function show(container, {query, signal, fail}) {

@@ -3,7 +3,8 @@
 import {h, every, replace} from './dom.js';
 import {get, path, send} from './api.js';
 import {Table} from './table.js';
-import {field, note, openDialog} from './dialog.js';
+import {field, openDialog} from './dialog.js';
+import {note} from './note.js';
 
 const OPERATIONS = {
   topic: ['all', 'read', 'write', 'create', 'delete', 'alter', 'describe', 'describe_configs', 'alter_configs'],

@@ -1,0 +1,45 @@
+// What is wrong with a request, and what to do. A missing right has a button that grants it, for users who may do that.
+
+import {h} from './dom.js';
+import {get, send, userName} from './api.js';
+import {command} from './command.js';
+import {openModal} from './modal.js';
+import {note} from './note.js';
+import {missingRight} from './right.js';
+
+export function problemText(problem) {
+  return [h('strong', null, problem.message), problem.next && h('p', null, command(problem.next), ' ', grantButton(problem.next))];
+}
+
+/// Who may see the ACLs, by name. Others are not offered a button that would fail.
+const administrators = new Map();
+
+function grantButton(text) {
+  const right = missingRight(text);
+  if (!right) return null;
+  const user = userName();
+  const button = h('button', {type: 'button', class: 'small', hidden: !administrators.get(user), click: () => grant(right)}, 'Grant');
+  if (!administrators.has(user)) {
+    administrators.set(user, false);
+    get('acls').then(() => {
+      administrators.set(user, true);
+      button.hidden = false;
+    }, () => {});
+  }
+  return button;
+}
+
+function grant(right) {
+  const isWithinDialog = document.querySelector('dialog[open]') !== null;
+  openModal({
+    title: 'Grant this right?',
+    action: 'Grant it',
+    content: h('p', null, `${right.principal} may then ${right.operation.replaceAll('_', ' ')} `,
+      right.resource_type === 'cluster' ? 'the cluster' : [right.resource_type.replaceAll('_', ' '), ' ', h('code', null, right.resource_name)], '.'),
+    submit: async () => {
+      await send('POST', 'acls', {body: right});
+      note('Added the right');
+      if (!isWithinDialog) dispatchEvent(new HashChangeEvent('hashchange')); // shows the page again
+    },
+  }, problemText);
+}
