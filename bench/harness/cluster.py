@@ -55,7 +55,7 @@ class Cluster:
         return self
 
     def __exit__(self, *_):
-        self._script("stop")
+        self._script("stop", BENCH_SIGNAL="KILL")  # the data is not needed, and Kafka's last node waits for a quorum
         system.remove(self.state)
 
     # ---- nodes
@@ -120,10 +120,10 @@ class Cluster:
                 return found[-1][:300]
         return "the logs are empty"
 
-    def _script(self, name, *arguments):
+    def _script(self, name, *arguments, **variables):
         # In its own session, so that Ctrl-C does not end it between starting a node and recording its pid.
         with subprocess.Popen(tools.words(tools.BENCH / self.target.directory / name, *arguments),
-                              env=self.environment, stdout=sys.stderr, start_new_session=True) as script:
+                              env=self.environment | variables, stdout=sys.stderr, start_new_session=True) as script:
             if script.wait():
                 raise Failed(f"{self.target.directory}/{name} ended with {script.returncode}")
 

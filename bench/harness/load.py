@@ -43,8 +43,6 @@ def wait_until_quiet(cluster):
 
 def warm_up(cluster):
     """Runs each kind of load once, so that the broker's JIT has compiled its code."""
-    if cluster.options.quick:
-        return
     acks = 1 if cluster.nodes == 1 else ALL
     with cluster.topic(12) as topic:
         produce(cluster, topic, conns=4, window=8, records=15, acks=acks, requests=20_000, seconds=15)

@@ -34,12 +34,18 @@ class Copy {
         var name = "copy-" + System.nanoTime();
         consumer = new KafkaConsumer<>(
                 Map.of(
-                        "bootstrap.servers", bootstrap,
-                        "group.id", name,
-                        "group.protocol", "consumer",
-                        "enable.auto.commit", false,
-                        "auto.offset.reset", "earliest",
-                        "isolation.level", "read_committed"),
+                        "bootstrap.servers",
+                        bootstrap,
+                        "group.id",
+                        name,
+                        "group.protocol",
+                        "consumer",
+                        "enable.auto.commit",
+                        false,
+                        "auto.offset.reset",
+                        "earliest",
+                        "isolation.level",
+                        "read_committed"),
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer());
         Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", bootstrap, "linger.ms", 5));
@@ -92,7 +98,8 @@ class Copy {
     }
 
     private void copy(ConsumerRecords<byte[], byte[]> records) {
-        for (var record : records) producer.send(new ProducerRecord<>(to, record.partition(), record.key(), record.value()));
+        for (var record : records)
+            producer.send(new ProducerRecord<>(to, record.partition(), record.key(), record.value()));
         offsets.putAll(records.nextOffsets());
     }
 

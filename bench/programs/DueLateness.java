@@ -96,7 +96,8 @@ class DueLateness {
 
     private long[] consume(KafkaConsumer<byte[], byte[]> consumer) {
         var late = new long[records];
-        long deadlineMs = System.currentTimeMillis() + WAIT.plusSeconds(seconds + 60).toMillis();
+        long deadlineMs =
+                System.currentTimeMillis() + WAIT.plusSeconds(seconds + 60).toMillis();
         for (int count = 0; count < records; ) {
             var polled = consumer.poll(Duration.ofSeconds(1));
             long nowMs = System.currentTimeMillis();

@@ -35,7 +35,8 @@ class Handover {
         Map<String, Object> adminSettings = Map.of("bootstrap.servers", args[0]);
         Map<String, Object> producerSettings = Map.of("bootstrap.servers", args[0], "acks", "all");
         try (var admin = Admin.create(adminSettings);
-                var producer = new KafkaProducer<>(producerSettings, new ByteArraySerializer(), new ByteArraySerializer())) {
+                var producer =
+                        new KafkaProducer<>(producerSettings, new ByteArraySerializer(), new ByteArraySerializer())) {
             admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) 3))).all().get();
             var writer = Thread.ofPlatform().start(() -> write(producer));
             LockSupport.parkNanos(Duration.ofSeconds(5).toNanos()); // warm-up: let the JIT compile

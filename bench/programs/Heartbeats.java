@@ -57,10 +57,14 @@ class Heartbeats {
 
     public static void main(String[] args) throws Exception {
         var program = new Heartbeats(args);
-        var sender = new HeartbeatSender(program.joined, program.intervalNs, program.address, Integer.parseInt(args[5]));
+        // First, because Millrace refuses a heartbeat over an older connection than the member has used before.
+        var joinConnections = new ArrayList<Rpc>();
+        for (int i = 0; i < PARALLEL_JOINS * MEMBERS; i++) joinConnections.add(new Rpc(program.address));
+        var sender =
+                new HeartbeatSender(program.joined, program.intervalNs, program.address, Integer.parseInt(args[5]));
         Thread.ofPlatform().daemon().start(sender::run);
         long beganNs = System.nanoTime();
-        program.join();
+        program.join(joinConnections);
         System.out.printf("{\"setup_s\": %.3f}%n", (System.nanoTime() - beganNs) / 1e9);
         var runs = new Scanner(System.in);
         while (runs.hasNext()) System.out.println(sender.during(runs.nextDouble()));
@@ -69,13 +73,14 @@ class Heartbeats {
 
     // ---- joining: the members of a group run on separate threads, since they wait for each other
 
-    private void join() throws Exception {
+    private void join(List<Rpc> connections) throws Exception {
         findCoordinator();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var tasks = new ArrayList<Callable<Void>>();
             for (int i = 0; i < PARALLEL_JOINS; i++) {
                 int firstGroup = i;
-                tasks.add(() -> joinGroups(firstGroup));
+                var ofMembers = connections.subList(i * MEMBERS, (i + 1) * MEMBERS);
+                tasks.add(() -> joinGroups(firstGroup, ofMembers));
             }
             for (var task : threads.invokeAll(tasks)) task.get();
         }
@@ -94,9 +99,7 @@ class Heartbeats {
     }
 
     /// Joins one group after the other. Each member has its own connection, because a join blocks the connection.
-    private Void joinGroups(int firstGroup) throws Exception {
-        var connections = new ArrayList<Rpc>();
-        for (int i = 0; i < MEMBERS; i++) connections.add(new Rpc(address));
+    private Void joinGroups(int firstGroup, List<Rpc> connections) throws Exception {
         for (int number = firstGroup; number < groups; number += PARALLEL_JOINS) {
             var group = new Group("group-" + number);
             try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -128,7 +131,8 @@ class Heartbeats {
         }
 
         private synchronized boolean isStable(int index, int epoch) {
-            if (System.nanoTime() - deadlineNs > 0) throw new IllegalStateException(name + " does not become stable: " + epochs);
+            if (System.nanoTime() - deadlineNs > 0)
+                throw new IllegalStateException(name + " does not become stable: " + epochs);
             epochs.set(index, epoch);
             return epochs.stream().distinct().count() == 1;
         }
@@ -183,7 +187,9 @@ class Heartbeats {
         ByteBuffer joinClassic(Rpc rpc) throws IOException {
             int index = nextMember();
             var protocols = new JoinGroupRequestData.JoinGroupRequestProtocolCollection();
-            protocols.add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("any").setMetadata(new byte[30]));
+            protocols.add(new JoinGroupRequestData.JoinGroupRequestProtocol()
+                    .setName("any")
+                    .setMetadata(new byte[30]));
             var joinRequest = new JoinGroupRequestData()
                     .setGroupId(name)
                     .setSessionTimeoutMs(45_000)
@@ -195,7 +201,8 @@ class Heartbeats {
                 var code = Errors.forCode(response.errorCode());
                 if (code == Errors.MEMBER_ID_REQUIRED) joinRequest.setMemberId(response.memberId());
                 if (code != Errors.NONE) {
-                    if (code != Errors.MEMBER_ID_REQUIRED && !isRetriable(code)) throw new IllegalStateException(name + ": " + code);
+                    if (code != Errors.MEMBER_ID_REQUIRED && !isRetriable(code))
+                        throw new IllegalStateException(name + ": " + code);
                     continue;
                 }
                 var sync = new SyncGroupRequestData()
@@ -247,7 +254,11 @@ class Heartbeats {
         private final List<AsyncConnection> connections = new ArrayList<>();
         private volatile Figures figures = new Figures();
 
-        HeartbeatSender(ConcurrentLinkedQueue<ByteBuffer> newMembers, long intervalNs, InetSocketAddress address, int connectionCount)
+        HeartbeatSender(
+                ConcurrentLinkedQueue<ByteBuffer> newMembers,
+                long intervalNs,
+                InetSocketAddress address,
+                int connectionCount)
                 throws IOException {
             this.newMembers = newMembers;
             this.intervalNs = intervalNs;

@@ -49,7 +49,9 @@ class HttpLoad {
     }
 
     private static byte[] get(String query) {
-        return "GET %s?%s HTTP/1.1\r\nHost: localhost\r\n\r\n".formatted(path, query).getBytes(ISO_8859_1);
+        return "GET %s?%s HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                .formatted(path, query)
+                .getBytes(ISO_8859_1);
     }
 
     private static void measure(byte[] request, int messages) throws Exception {
@@ -112,7 +114,8 @@ class HttpLoad {
         int length = -1;
         var status = readLine(in);
         for (var line = readLine(in); !line.isEmpty(); line = readLine(in))
-            if (line.regionMatches(true, 0, "Content-Length:", 0, 15)) length = Integer.parseInt(line.substring(15).trim());
+            if (line.regionMatches(true, 0, "Content-Length:", 0, 15))
+                length = Integer.parseInt(line.substring(15).trim());
         var body = in.readNBytes(length);
         if (!status.contains(" 20")) throw new IOException(status + "\n" + new String(body, ISO_8859_1));
     }

@@ -10,14 +10,24 @@ class Overwrite {
 
     public static void main(String[] args) {
         Map<String, Object> settings = Map.of(
-                "bootstrap.servers", args[0], "acks", "1", "batch.size", 65536, "linger.ms", 5, "enable.idempotence", false);
+                "bootstrap.servers",
+                args[0],
+                "acks",
+                "1",
+                "batch.size",
+                65536,
+                "linger.ms",
+                5,
+                "enable.idempotence",
+                false);
         int keys = Integer.parseInt(args[2]);
         int versions = Integer.parseInt(args[3]);
         byte[] value = new byte[Integer.parseInt(args[4])];
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new ByteArraySerializer())) {
             for (int version = 0; version < versions; version++) {
                 for (int key = 0; key < keys; key++) {
-                    producer.send(new ProducerRecord<>(args[1], Integer.toString(key), value.clone()), Overwrite::check);
+                    producer.send(
+                            new ProducerRecord<>(args[1], Integer.toString(key), value.clone()), Overwrite::check);
                 }
             }
         }

@@ -37,7 +37,8 @@ final class Rpc {
                 .setRequestApiKey(api.id)
                 .setRequestApiVersion((short) version)
                 .setClientId("bench");
-        var head = MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion((short) version)).buffer();
+        var head = MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion((short) version))
+                .buffer();
         var body = MessageUtil.toByteBufferAccessor(request, (short) version).buffer();
         int size = head.remaining() + body.remaining();
         return ByteBuffer.allocate(4 + size).putInt(size).put(head).put(body).flip();

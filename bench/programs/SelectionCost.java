@@ -32,7 +32,8 @@ class SelectionCost {
     private static final int MAX_BYTES = 1 << 26;
 
     private static final RecordScanner SCANNER = new RecordScanner(new KafkaBatchDecompressor());
-    private static final HeaderFilter FILTER = ((HeaderFilter.Result.Valid) HeaderFilter.parse("tag = 'wanted'")).filter();
+    private static final HeaderFilter FILTER =
+            ((HeaderFilter.Result.Valid) HeaderFilter.parse("tag = 'wanted'")).filter();
 
     private interface Work {
         void run(RecordBatch batch) throws Exception;
@@ -74,7 +75,8 @@ class SelectionCost {
         for (int round = 0; round < ROUNDS; round++) {
             for (int w = 0; w < seconds.length; w++) {
                 long startNs = threads.getCurrentThreadCpuTime();
-                for (int i = 0; i < ROUNDS; i++) for (var batch : batches) all.get(w).run(batch);
+                for (int i = 0; i < ROUNDS; i++)
+                    for (var batch : batches) all.get(w).run(batch);
                 double ns = threads.getCurrentThreadCpuTime() - startNs;
                 seconds[w] = Math.min(seconds[w], ns / ((long) ROUNDS * BATCHES * BATCH_BYTES));
             }
@@ -94,8 +96,10 @@ class SelectionCost {
                 var tag = new RecordHeader("tag", (i % SHARE == 0 ? "wanted" : "others").getBytes());
                 records[i] = new SimpleRecord(1, null, value, new Header[] {tag});
             }
-            var bytes = MemoryRecords.withRecords(Compression.of(codec).build(), records).buffer();
-            batches.add(new RecordBatch(ByteBuffer.allocateDirect(bytes.remaining()).put(bytes).flip(), 0));
+            var bytes = MemoryRecords.withRecords(Compression.of(codec).build(), records)
+                    .buffer();
+            batches.add(new RecordBatch(
+                    ByteBuffer.allocateDirect(bytes.remaining()).put(bytes).flip(), 0));
         }
         return batches;
     }

@@ -100,9 +100,11 @@ class ShareGroups {
                     .all()
                     .get();
             for (int i = 0; i < records; i++) {
-                producer.send(new ProducerRecord<>(TOPIC, i % PARTITIONS, null, new byte[RECORD_BYTES]), (_, failure) -> {
-                    if (failure != null) throw new IllegalStateException("a record was not acknowledged", failure);
-                });
+                producer.send(
+                        new ProducerRecord<>(TOPIC, i % PARTITIONS, null, new byte[RECORD_BYTES]), (_, failure) -> {
+                            if (failure != null)
+                                throw new IllegalStateException("a record was not acknowledged", failure);
+                        });
             }
         }
     }
@@ -191,8 +193,7 @@ class ShareGroups {
             if (result == null && begun.size() == members && count > firstCount) {
                 double seconds = (System.nanoTime() - beginNs) / 1e9;
                 result = new Result(
-                        (count - firstCount) / seconds,
-                        (broker.cpuSeconds() - beginCpu) * 1e6 / (count - firstCount));
+                        (count - firstCount) / seconds, (broker.cpuSeconds() - beginCpu) * 1e6 / (count - firstCount));
             }
             return false;
         }

@@ -62,10 +62,16 @@ class TailReaders {
     }
 
     private void consume(Rpc rpc, String topic, Map<Integer, Long> offsets, CountDownLatch started) throws IOException {
-        var request = new FetchRequestData().setMaxWaitMs(500).setMinBytes(1).setMaxBytes(50 << 20).setSessionEpoch(0);
+        var request = new FetchRequestData()
+                .setMaxWaitMs(500)
+                .setMinBytes(1)
+                .setMaxBytes(50 << 20)
+                .setSessionEpoch(0);
         var changed = new ArrayList<>(offsets.keySet());
         for (boolean isFirst = true; ; isFirst = false) {
-            var partitions = changed.stream().map(partition -> position(partition, offsets.get(partition))).toList();
+            var partitions = changed.stream()
+                    .map(partition -> position(partition, offsets.get(partition)))
+                    .toList();
             var topics = List.of(new FetchTopic().setTopic(topic).setPartitions(partitions));
             FetchResponseData response =
                     rpc.call(ApiKeys.FETCH, VERSION, request.setTopics(partitions.isEmpty() ? List.of() : topics));
@@ -76,13 +82,17 @@ class TailReaders {
             request.setSessionId(response.sessionId()).setSessionEpoch(hasSession ? request.sessionEpoch() + 1 : 0);
             changed.clear();
             for (var found : response.responses())
-                for (var partition : found.partitions()) if (read(partition, offsets)) changed.add(partition.partitionIndex());
+                for (var partition : found.partitions())
+                    if (read(partition, offsets)) changed.add(partition.partitionIndex());
             if (!hasSession) changed = new ArrayList<>(offsets.keySet());
         }
     }
 
     private static FetchPartition position(int partition, long offset) {
-        return new FetchPartition().setPartition(partition).setFetchOffset(offset).setPartitionMaxBytes(1 << 20);
+        return new FetchPartition()
+                .setPartition(partition)
+                .setFetchOffset(offset)
+                .setPartitionMaxBytes(1 << 20);
     }
 
     /// Returns whether there were records.
@@ -107,7 +117,10 @@ class TailReaders {
         for (int waits = 0; records < expectedRecords && waits < 6_000; waits++) wait(10);
         Arrays.sort(latenciesNs, 0, records);
         var figures = "{\"fetches\": %d, \"consumed\": %d, \"e2e_p50_ms\": %.3f, \"e2e_p99_ms\": %.3f}"
-                .formatted(fetches.sumThenReset(), records, latenciesNs[records / 2] / 1e6,
+                .formatted(
+                        fetches.sumThenReset(),
+                        records,
+                        latenciesNs[records / 2] / 1e6,
                         latenciesNs[(int) (records * 0.99)] / 1e6);
         records = 0;
         return figures;

@@ -1,5 +1,4 @@
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,8 @@ class Transactions {
     public static void main(String[] args) throws Exception {
         var program = new Transactions(args);
         var runs = new Scanner(System.in);
-        while (runs.hasNext()) System.out.println(program.run(runs.next(), runs.next(), runs.nextInt(), runs.nextDouble()));
+        while (runs.hasNext())
+            System.out.println(program.run(runs.next(), runs.next(), runs.nextInt(), runs.nextDouble()));
         System.exit(0);
     }
 
@@ -48,7 +48,8 @@ class Transactions {
         long endNs = beginNs + (long) (seconds * 1e9);
         long intervalNs = rate == 0 ? 0 : producers * 1_000_000_000L / rate;
         var timings = new ArrayList<Timing>();
-        try (var threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
+        try (var threads =
+                Executors.newThreadPerTaskExecutor(Thread.ofPlatform().factory())) {
             var loads = new ArrayList<Callable<List<Timing>>>();
             for (int i = 0; i < producers; i++) {
                 var producer = clusterProducers.get(i);
@@ -80,7 +81,9 @@ class Transactions {
     private List<Timing> commit(
             KafkaProducer<byte[], byte[]> producer, String topic, long firstNs, long intervalNs, long endNs) {
         var timings = new ArrayList<Timing>();
-        for (long dueNs = firstNs; dueNs - endNs < 0; dueNs = intervalNs == 0 ? System.nanoTime() : dueNs + intervalNs) {
+        for (long dueNs = firstNs;
+                dueNs - endNs < 0;
+                dueNs = intervalNs == 0 ? System.nanoTime() : dueNs + intervalNs) {
             while (System.nanoTime() - dueNs < 0) LockSupport.parkNanos(dueNs - System.nanoTime());
             producer.beginTransaction();
             for (int i = 0; i < records; i++) {

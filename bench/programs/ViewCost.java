@@ -127,7 +127,8 @@ class ViewCost {
             for (var thread : all) {
                 try {
                     if (Files.readString(thread.resolve("comm")).contains("Compiler")) continue;
-                    ns += Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0]);
+                    ns += Long.parseLong(
+                            Files.readString(thread.resolve("schedstat")).split(" ")[0]);
                 } catch (IOException e) {
                     System.err.println("a thread has ended, and is not counted: " + e.getMessage());
                 }
@@ -189,12 +190,12 @@ class ViewCost {
             for (int i = 0; i < records.length; i++) {
                 int percent = random.nextInt(100);
                 var tag = percent < 1 ? "a" : percent < 10 ? "b" : percent < 50 ? "c" : "d";
-                records[i] = new SimpleRecord(
-                        System.currentTimeMillis(), null, order(random), new Header[] {
-                            new RecordHeader("source", "shop".getBytes()), new RecordHeader("tag", tag.getBytes())
-                        });
+                records[i] = new SimpleRecord(System.currentTimeMillis(), null, order(random), new Header[] {
+                    new RecordHeader("source", "shop".getBytes()), new RecordHeader("tag", tag.getBytes())
+                });
             }
-            templates.add(MemoryRecords.withRecords(Compression.of(codec).build(), records).buffer());
+            templates.add(MemoryRecords.withRecords(Compression.of(codec).build(), records)
+                    .buffer());
         }
         return templates;
     }
@@ -268,8 +269,11 @@ class ViewCost {
     private static long nextOffset(ByteBuffer response, long offset) {
         var reader = new ByteBufferAccessor(response);
         new ResponseHeaderData().read(reader, ApiKeys.FETCH.responseHeaderVersion(VERSION));
-        var partition =
-                new FetchResponseData(reader, VERSION).responses().getFirst().partitions().getFirst();
+        var partition = new FetchResponseData(reader, VERSION)
+                .responses()
+                .getFirst()
+                .partitions()
+                .getFirst();
         if (partition.errorCode() != 0) throw new IllegalStateException("error " + partition.errorCode());
         long next = offset;
         for (var batch : ((MemoryRecords) partition.records()).batches()) next = batch.nextOffset();
@@ -278,7 +282,8 @@ class ViewCost {
 
     private static byte[] request(ApiKeys api, ApiMessage message) {
         var header = new RequestHeaderData().setRequestApiKey(api.id).setRequestApiVersion(VERSION);
-        var head = MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion(VERSION)).buffer();
+        var head = MessageUtil.toByteBufferAccessor(header, api.requestHeaderVersion(VERSION))
+                .buffer();
         var body = MessageUtil.toByteBufferAccessor(message, VERSION).buffer();
         int size = head.remaining() + body.remaining();
         return ByteBuffer.allocate(4 + size).putInt(size).put(head).put(body).array();

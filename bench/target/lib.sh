@@ -1,4 +1,4 @@
-# Sourced by the scripts of the targets: starts and stops nodes for the benchmark harness, from the unpacked distribution.
+# Sourced by the scripts of the targets: starts and stops nodes of the unpacked distribution.
 #
 # A target sets OPTIONS to its options for `millrace start`, in addition to those here.
 # BENCH_STATE is the directory for data, logs and the files `pids` and `bootstrap`; BENCH_PORT the port (19192);
@@ -41,13 +41,14 @@ start_node() {
   echo $!
 }
 
-# stop STATE: sends SIGTERM to the nodes recorded in STATE, and to no other process; kills them after 30 seconds.
+# stop STATE: sends BENCH_SIGNAL (TERM) to the nodes recorded in STATE, and to no other process; kills them after 30
+# seconds.
 stop() {
   local state=$1 pid
   [ -e "$state/pids" ] || return 0
   ours() { [ -r "/proc/$1/cmdline" ] && tr '\0' ' ' 2>/dev/null <"/proc/$1/cmdline" | grep -qF "$state/data"; }
   while read -r pid; do
-    ours "$pid" && kill "$pid"
+    ours "$pid" && kill -s "${BENCH_SIGNAL:-TERM}" "$pid"
     for _ in $(seq 300); do
       ours "$pid" || break
       sleep 0.1
