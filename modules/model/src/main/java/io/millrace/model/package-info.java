@@ -6,7 +6,6 @@
 /// - `record`: Kafka's record batches
 /// - `filter`: conditions on the headers of records
 /// - `statemachine`: the interface of the coordinators and the controller
-/// - `config`: names, types and defaults of settings
 /// - `balance`: the moves that balance a cluster
 /// - `access`: ACLs, and what they allow
 /// - `retention`: what consumers keep from being deleted
