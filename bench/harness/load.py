@@ -7,9 +7,11 @@ import itertools
 import json
 import re
 import subprocess
+import time
 
 from . import system, tools
 from .cluster import partitions_by_leader
+from .protocol import NOT_LEADER
 from .system import CpuWindow, Failed
 
 KIB = 1024
@@ -17,6 +19,7 @@ RECORDS_IN_64_KIB = 63
 ALL = -1  # acks
 DISTURBED_CORES = 0.35  # other processes that use more than this make throughput and latency unreliable
 QUIET_WAIT_S = 10
+LEADER_MOVE_RETRIES = 3
 
 
 def undisturbed(cluster, run):
@@ -78,7 +81,21 @@ def fetch(cluster, topic, seconds, **arguments):
     return _rawload(cluster, "fetch", topic, seconds=cluster.options.seconds(seconds), **arguments)
 
 
-def _rawload(cluster, mode, topic, spread=0, **arguments):
+def _rawload(cluster, mode, topic, **arguments):
+    """rawload does not follow a partition to a new leader, so a load is repeated if a leader moves."""
+    for _ in range(LEADER_MOVE_RETRIES):
+        with contextlib.suppress(_LeaderMoved):
+            return _rawload_once(cluster, mode, topic, **arguments)
+        tools.log("    a leader has moved; repeating the load")
+        time.sleep(1)
+    return _rawload_once(cluster, mode, topic, **arguments)
+
+
+class _LeaderMoved(Failed):
+    pass
+
+
+def _rawload_once(cluster, mode, topic, spread=0, **arguments):
     """With `spread`, the list of partitions is repeated up to that length, so that the generator's memory use and
     cache misses do not depend on the number of partitions."""
     command = [tools.SCRATCH / "rawload", mode, "--topic", topic]
@@ -91,10 +108,12 @@ def _rawload(cluster, mode, topic, spread=0, **arguments):
     window = CpuWindow(cluster.live_pids)
     done = subprocess.run(tools.words(*command), capture_output=True, text=True)
     if done.returncode:
-        raise Failed(f"rawload: {done.stderr.strip()}")
+        kind = _LeaderMoved if done.stderr.endswith(f"error {NOT_LEADER}\n") else Failed
+        raise kind(f"rawload: {done.stderr.strip()}")
     printed = json.loads(done.stdout)
     if printed["errors"]:
-        raise Failed(f"rawload: {printed['errors']} errors, the first with code {printed['first_error']}")
+        kind = _LeaderMoved if printed["first_error"] == NOT_LEADER else Failed
+        raise kind(f"rawload: {printed['errors']} errors, the first with code {printed['first_error']}")
     figures = {name: value for name, value in printed.items() if not name.endswith("_us")}
     figures |= {name[:-2] + "ms": value / 1000 for name, value in printed.items() if name.endswith("_us")}
     figures |= _costs(window, printed["value_bytes"])
