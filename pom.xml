@@ -16,6 +16,7 @@
     <module>modules/config</module>
     <module>testing/checker</module>
     <module>modules/wire</module>
+    <module>modules/json</module>
     <module>modules/certificate</module>
     <module>modules/disk</module>
     <module>modules/logdir</module>
@@ -80,6 +81,7 @@
       <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>json</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>certificate</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>disk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>logdir</artifactId><version>${project.version}</version></dependency>

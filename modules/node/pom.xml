@@ -15,6 +15,7 @@
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>json</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>certificate</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>disk</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>logdir</artifactId></dependency>
@@ -30,7 +31,6 @@
     <dependency><groupId>io.millrace</groupId><artifactId>queue</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>http</artifactId></dependency>
-    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
   <build>

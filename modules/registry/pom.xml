@@ -12,6 +12,7 @@
   <artifactId>registry</artifactId>
   <description>The schema registry as a state machine: subjects, compatibility, and decoding by schema.</description>
   <dependencies>
+    <dependency><groupId>io.millrace</groupId><artifactId>json</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
     <dependency>
       <groupId>org.apache.avro</groupId><artifactId>avro</artifactId>

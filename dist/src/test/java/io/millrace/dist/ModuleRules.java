@@ -24,6 +24,7 @@ final class ModuleRules {
             Map.entry("config", 0),
             Map.entry("checker", 0),
             Map.entry("wire", 0),
+            Map.entry("json", 0),
             Map.entry("certificate", 0),
             Map.entry("disk", 1),
             Map.entry("logdir", 1),
@@ -70,7 +71,9 @@ final class ModuleRules {
             Map.entry("client", without(LAYERS.keySet(), Set.of("model", "config", "wire", "metadata"))),
             Map.entry(
                     "cli",
-                    without(LAYERS.keySet(), Set.of("model", "config", "wire", "certificate", "registry", "client"))),
+                    without(
+                            LAYERS.keySet(),
+                            Set.of("model", "config", "wire", "json", "certificate", "registry", "client"))),
             Map.entry("sim", Set.of("http", "cli")),
             Map.entry("dist", without(LAYERS.keySet(), Set.of("dist"))));
 
@@ -91,12 +94,14 @@ final class ModuleRules {
                     "io/millrace/broker/txn/TransactionCoordinator"));
 
     /// Modules of state machines and rules, without I/O, clock, threads or randomness; `model` is one, too.
-    private static final Set<String> DETERMINISTIC = Set.of("model", "config", "metadata", "coordinator", "registry");
+    private static final Set<String> DETERMINISTIC =
+            Set.of("model", "config", "json", "metadata", "coordinator", "registry");
 
     /// Modules that may refer to [#KAFKA_TYPES] only, and to nothing else of kafka-clients.
     private static final Set<String> WITHOUT_KAFKA_CLIENTS = Set.of(
             "model",
             "config",
+            "json",
             "disk",
             "logdir",
             "log",
@@ -188,7 +193,7 @@ final class ModuleRules {
             Map.entry("com/sun/net/httpserver/", Set.of("http")),
             Map.entry("com/google/re2j/", Set.of("coordinator", "registry/jsonschema")),
             Map.entry("io/prometheus/", Set.of("http")),
-            Map.entry("tools/jackson/", Set.of("http", "cli", "node", "registry")),
+            Map.entry("tools/jackson/", Set.of("json", "http/rest/message", "cli/records", "registry/jsonschema")),
             Map.entry("org/apache/avro/", Set.of("registry/avro")),
             Map.entry("com/squareup/", Set.of("registry/protobuf")),
             Map.entry("com/networknt/", Set.of("registry/jsonschema")),
@@ -204,6 +209,7 @@ final class ModuleRules {
     private static final Set<String> SIMULATED = Set.of(
             "model",
             "config",
+            "json",
             "wire",
             "logdir",
             "log",

@@ -1,6 +1,6 @@
 package io.millrace.cli;
 
-import io.millrace.cli.command.Json;
+import io.millrace.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.millrace.http;
 
 import com.sun.net.httpserver.Headers;
+import io.millrace.json.JsonText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ interface HttpResource {
         }
 
         static Response error(int status, String message) {
-            return json(status, "{\"status\":%d,\"error\":%s}".formatted(status, Json.quote(message)));
+            return json(status, "{\"status\":%d,\"error\":%s}".formatted(status, JsonText.quoteWithCodes(message)));
         }
 
         static Response of(int status, String contentType, String text) {

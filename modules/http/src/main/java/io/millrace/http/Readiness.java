@@ -1,7 +1,9 @@
 package io.millrace.http;
 
+import io.millrace.json.JsonText;
 import io.millrace.model.LogDirStatus;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// Whether a node can serve clients, and if not, why: it waits for startup stages, or its disk has failed or does
 /// not respond. On a full disk it still serves readers, so it is ready.
@@ -22,7 +24,8 @@ public record Readiness(List<String> waiting, LogDirStatus logDir) {
 
     /// As JSON: `{"ready":false,"waiting":["metadata"]}`, with the field `disk` if there is a problem with it.
     String json() {
-        var disk = logDir.isWritable() ? "" : ",\"disk\":" + Json.quote(logDir.reason());
-        return "{\"ready\":%b,\"waiting\":%s%s}".formatted(isReady(), Json.array(waiting), disk);
+        var steps = waiting.stream().map(JsonText::quoteWithCodes).collect(Collectors.joining(",", "[", "]"));
+        var disk = logDir.isWritable() ? "" : ",\"disk\":" + JsonText.quoteWithCodes(logDir.reason());
+        return "{\"ready\":%b,\"waiting\":%s%s}".formatted(isReady(), steps, disk);
     }
 }

@@ -1,6 +1,6 @@
 package io.millrace.registry;
 
-import io.millrace.registry.json.JsonValue;
+import io.millrace.json.JsonValue;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.rest.RegistryAccess.Action;
 import io.millrace.registry.rest.RegistryApi;

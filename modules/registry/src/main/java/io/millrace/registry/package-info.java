@@ -12,7 +12,7 @@
 ///
 /// Read [SchemaRegistry] first: it is all that callers need.
 ///
-/// Packages, from the bottom up: `json`, `schema` (what all types have in common), `avro`, `protobuf`,
+/// Packages, from the bottom up: `schema` (what all types have in common), `avro`, `protobuf`,
 /// `jsonschema`, `state` (the state machine), `rest`. The libraries for a type of schema are loaded with its first
 /// schema.
 @NullMarked

@@ -2,10 +2,10 @@ package io.millrace.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.rest.RegistryReply;
 import io.millrace.registry.rest.RegistryRequest;
@@ -51,7 +51,7 @@ final class RegistryClient {
     int errorCode(String method, String target, String body) {
         var reply = send(method, target, body);
         if (reply.status() < 300) return 0;
-        Integer code = Json.parseObject(reply.body()).integer("error_code");
+        Integer code = JsonValues.parseObject(reply.body()).integer("error_code");
         assertEquals(reply.status(), code == null ? 0 : code < 1_000 ? code : code / 100);
         return code == null ? 0 : code;
     }
@@ -63,14 +63,14 @@ final class RegistryClient {
 
     static int number(RegistryReply reply, String name) {
         assertEquals(200, reply.status(), reply.body());
-        Integer number = Json.parseObject(reply.body()).integer(name);
+        Integer number = JsonValues.parseObject(reply.body()).integer(name);
         assertEquals(true, number != null, reply.body());
         return number == null ? 0 : number;
     }
 
     /// The body of a request with an Avro schema.
     static String request(String schema) {
-        return Json.print(schemaObject(schema));
+        return JsonValues.print(schemaObject(schema));
     }
 
     static JsonObject schemaObject(String schema) {
@@ -78,7 +78,7 @@ final class RegistryClient {
     }
 
     static String request(String type, String schema) {
-        return Json.print(new JsonObjectBuilder()
+        return JsonValues.print(new JsonObjectBuilder()
                 .put("schemaType", type)
                 .put("schema", schema)
                 .build());
@@ -91,7 +91,7 @@ final class RegistryClient {
                 .put("subject", subject)
                 .put("version", 1)
                 .build();
-        return Json.print(new JsonObjectBuilder()
+        return JsonValues.print(new JsonObjectBuilder()
                 .put("schemaType", type)
                 .put("schema", schema)
                 .put("references", new JsonArray(List.of(reference)))

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.registry.json.Json;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.rest.RegistryRequest;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
@@ -124,15 +124,15 @@ class SchemaRegistryTest {
         client.register("avro", "\"long\"");
         client.send("POST", "/subjects/json/versions", request("JSON", "{\"type\":\"integer\"}"));
         client.send("POST", "/subjects/proto/versions", request("PROTOBUF", "syntax = \"proto3\"; message A {}"));
-        var seven = Json.parse("7");
+        var seven = JsonValues.parse("7");
         assertEquals(
                 new Encoded(ByteBuffer.wrap(new byte[] {0, 0, 0, 0, 2, 14})), client.registry.encode("avro", seven));
         assertEquals(
                 new Encoded(ByteBuffer.wrap(new byte[] {0, 0, 0, 0, 3, '7'})), client.registry.encode("json", seven));
-        assertInstanceOf(Mismatch.class, client.registry.encode("json", Json.parse("\"7\"")));
+        assertInstanceOf(Mismatch.class, client.registry.encode("json", JsonValues.parse("\"7\"")));
         assertEquals(
                 new Encoded(ByteBuffer.wrap(new byte[] {0, 0, 0, 0, 4, 0})),
-                client.registry.encode("proto", Json.parse("{}")));
+                client.registry.encode("proto", JsonValues.parse("{}")));
         assertInstanceOf(Mismatch.class, client.registry.encode("missing", seven));
     }
 
@@ -197,7 +197,7 @@ class SchemaRegistryTest {
         assertEquals(42206, client.errorCode("DELETE", "/subjects/line?permanent=true", ""));
         assertEquals(
                 "sku",
-                Json.parse(client.get("/schemas/ids/2/schema?format=resolved"))
+                JsonValues.parse(client.get("/schemas/ids/2/schema?format=resolved"))
                                 .toString()
                                 .contains("sku")
                         ? "sku"

@@ -6,7 +6,7 @@ import static io.millrace.registry.RegistryClient.requestWithReference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.registry.json.Json;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +52,7 @@ class SchemaTypesTest {
         data[4] = (byte) id;
         for (int i = 0; i < payload.length; i++) data[5 + i] = (byte) payload[i];
         var decoded = client.registry.decode(data);
-        return decoded instanceof Decoded(var value) ? Json.print(value) : decoded.toString();
+        return decoded instanceof Decoded(var value) ? JsonValues.print(value) : decoded.toString();
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.Json;
+import io.millrace.json.Json;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.Operation;

@@ -2,12 +2,12 @@ package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.query.LastAdministratorOption;
 import io.millrace.cli.query.NodeAccessSettings;
 import io.millrace.cli.query.UnknownNames;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
+import io.millrace.json.Json;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourceType;
 import java.util.ArrayList;

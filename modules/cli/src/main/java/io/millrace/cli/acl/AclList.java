@@ -2,8 +2,8 @@ package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.Table;
+import io.millrace.json.Json;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourceType;
 import org.apache.kafka.clients.admin.Admin;

@@ -2,13 +2,13 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.query.ClusterFeatures;
 import io.millrace.cli.query.ClusterFeatures.ClusterLevels;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.QuorumState;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.PartitionHealth;
+import io.millrace.json.Json;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;

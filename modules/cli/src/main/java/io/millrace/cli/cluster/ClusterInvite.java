@@ -3,7 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
+import io.millrace.json.Json;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;

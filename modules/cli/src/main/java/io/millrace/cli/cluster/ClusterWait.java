@@ -7,7 +7,7 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
+import io.millrace.json.Json;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;

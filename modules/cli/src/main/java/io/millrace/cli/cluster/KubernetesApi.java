@@ -3,7 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
+import io.millrace.json.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,12 +2,12 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.query.BalanceQuery;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.NodeState;
+import io.millrace.json.Json;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.util.List;

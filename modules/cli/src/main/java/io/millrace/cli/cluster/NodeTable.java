@@ -1,11 +1,11 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.LogDir;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.NodeState;
+import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeSettingChange;
 import io.millrace.config.ServerSettings;
+import io.millrace.json.Json;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -1,7 +1,6 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CountFormat;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.query.ClusterFeatures;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
@@ -9,6 +8,7 @@ import io.millrace.cli.query.QuorumState;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.PartitionHealth;
+import io.millrace.json.Json;
 import io.millrace.model.VoterCount;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.json.Json;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;

@@ -2,10 +2,10 @@ package io.millrace.cli.config;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.query.ConfigTarget;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
 import io.millrace.config.DeadLetterSettings;
+import io.millrace.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.millrace.cli.dlq;
 
-import io.millrace.cli.command.Json;
 import io.millrace.client.deadletter.DeadLetter;
+import io.millrace.json.Json;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

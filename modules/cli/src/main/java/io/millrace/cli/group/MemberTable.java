@@ -1,9 +1,9 @@
 package io.millrace.cli.group;
 
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.OffsetLookup;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.Json;
+import io.millrace.json.JsonStreams;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ final class RecordParser {
         Long timestampMs = null;
         boolean hasValue = false;
         var all = new ArrayList<>(headers);
-        try (var json = Json.parser(line)) {
+        try (var json = JsonStreams.parser(line)) {
             if (json.nextToken() != JsonToken.START_OBJECT) throw new IllegalArgumentException("not a JSON object");
             for (var name = json.nextName(); name != null; name = json.nextName()) {
                 json.nextToken();
@@ -153,7 +153,7 @@ final class RecordParser {
             case VALUE_STRING -> json.getString().getBytes(StandardCharsets.UTF_8);
             default -> {
                 var copy = new StringWriter();
-                try (var generator = Json.generator(copy)) {
+                try (var generator = JsonStreams.generator(copy)) {
                     generator.copyCurrentStructure(json);
                 }
                 yield copy.toString().getBytes(StandardCharsets.UTF_8);

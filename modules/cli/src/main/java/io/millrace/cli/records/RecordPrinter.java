@@ -1,8 +1,8 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.StandardOutput;
 import io.millrace.cli.command.TimestampFormat;
+import io.millrace.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.millrace.cli.schema;
 
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.Json;
+import io.millrace.json.Json;
 import io.millrace.registry.SchemaRegistry;
 import io.millrace.registry.state.TopicRecord;
 import java.util.HashSet;

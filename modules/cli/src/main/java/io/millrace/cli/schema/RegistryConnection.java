@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
+import io.millrace.json.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

@@ -2,7 +2,7 @@ package io.millrace.cli.schema;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
+import io.millrace.json.Json;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;

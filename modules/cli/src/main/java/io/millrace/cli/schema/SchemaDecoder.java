@@ -3,6 +3,7 @@ package io.millrace.cli.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.SchemaRegistry;
 import io.millrace.registry.schema.DecodedRecord;
 import java.nio.ByteBuffer;
@@ -54,8 +55,7 @@ public final class SchemaDecoder implements AutoCloseable {
         int id = SchemaRegistry.schemaId(ByteBuffer.wrap(data));
         if (!problems.computeIfAbsent(id, this::load).isEmpty()) return data;
         return switch (loaded.schemas().decode(data)) {
-            case DecodedRecord.Decoded(var value) ->
-                io.millrace.registry.json.Json.print(value).getBytes(UTF_8);
+            case DecodedRecord.Decoded(var value) -> JsonValues.print(value).getBytes(UTF_8);
             case DecodedRecord.Mismatch mismatch -> {
                 note.accept("a record does not match schema %d: %s".formatted(id, mismatch.message()));
                 yield data;

@@ -3,7 +3,7 @@ package io.millrace.cli.schema;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
+import io.millrace.json.Json;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;

@@ -3,8 +3,8 @@ package io.millrace.cli.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.SchemaRegistry;
-import io.millrace.registry.json.Json;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import io.millrace.registry.schema.EncodedRecord.Encoded;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ public final class SchemaEncoder {
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException("the text is not valid UTF-8", e);
         }
-        return switch (schemas.encode(subject, Json.parse(text))) {
+        return switch (schemas.encode(subject, JsonValues.parse(text))) {
             case Encoded(var data) -> {
                 var bytes = new byte[data.remaining()];
                 data.get(bytes);

@@ -2,8 +2,8 @@ package io.millrace.cli.schema;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.Table;
+import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.millrace.cli.txn;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.cli.query.OffsetLookup;
+import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.millrace.cli.txn;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.Json;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.cli.query.OffsetLookup;
@@ -10,6 +9,7 @@ import io.millrace.cli.query.PartitionOption;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.query.TopicViews;
 import io.millrace.cli.query.TransactionQueries;
+import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -23,7 +23,8 @@ public enum NodeState {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /// The state of a node that is not fenced, and responds. If a disk has failed, it works on with its other disks.
+    /// The state of a node that is not fenced, and responds. If a disk has failed, the node works on with its
+    /// other disks.
     ///
     /// @param leadershipAllowed the value of the setting that `node drain` changes; empty if that is not known
     public static NodeState ofRunning(List<LogDirStatus> disks, String leadershipAllowed) {

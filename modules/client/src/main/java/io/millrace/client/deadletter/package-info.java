@@ -5,10 +5,10 @@
 /// Streams. [DeadLetterStates] knows which dead letters were sent back to their source, and [RedriveProgress] is
 /// how that is stored.
 ///
-/// [Redrive] decides what is sent back, and [DeadLetterPurge] what is deleted. Commands and the REST API read the
-/// topic, and do what these say. So both do the same.
+/// [Redrive] decides what is sent back, [RedriveBatch] in which transaction, and [DeadLetterPurge] what is
+/// deleted. The command line and the REST API read the topic and follow these decisions, so both do the same.
 ///
-/// Used by `cli` and `http`. No I/O.
+/// Used by `cli` and `http`. No I/O; an object belongs to the thread that created it. Read [Redrive] first.
 @NullMarked
 package io.millrace.client.deadletter;
 

@@ -8,13 +8,12 @@ import org.jspecify.annotations.Nullable;
 /// A message to write.
 ///
 /// @param key       null without one
-/// @param keyJson   the key as the client has sent it, for the response
 /// @param value     null deletes the key in a compacted topic
 /// @param partition null for the one that the key belongs to
 /// @param timestamp in milliseconds; null for now
 public record NewMessage(
         @Nullable ByteBuffer key,
-        String keyJson,
+
         @Nullable ByteBuffer value,
         List<Header> headers,
         @Nullable Integer partition,

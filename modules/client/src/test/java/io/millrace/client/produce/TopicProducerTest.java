@@ -37,7 +37,7 @@ class TopicProducerTest {
     }
 
     private Outcome write(short acks, @Nullable IdempotencyKey key) throws Exception {
-        var messages = List.of(new NewMessage(null, "null", UTF_8.encode("1"), List.of(), null, null));
+        var messages = List.of(new NewMessage(null, UTF_8.encode("1"), List.of(), null, null));
         return new TopicProducer(leader, "orders", acks, key, producers)
                 .write(messages, new RecognizedBatches(1 << 30, System.nanoTime()))
                 .getFirst();

@@ -2,9 +2,9 @@ package io.millrace.http.schemas;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.http.rest.message.RecordDecoder;
+import io.millrace.json.JsonValues;
 import io.millrace.model.access.AccessRules;
 import io.millrace.registry.SchemaRegistry;
-import io.millrace.registry.json.Json;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.ParsedSchema;
@@ -48,7 +48,7 @@ public final class SchemaRecordDecoder implements RecordDecoder {
         return schemas.computeIfAbsent(id, _ -> find(id, access))
                 .map(schema -> schema.decode(SchemaRegistry.payload(data)))
                 .flatMap(result ->
-                        result instanceof Decoded(var value) ? Optional.of(Json.print(value)) : Optional.empty());
+                        result instanceof Decoded(var value) ? Optional.of(JsonValues.print(value)) : Optional.empty());
     }
 
     private Optional<ParsedSchema> find(int id, RegistryAccess access) {

@@ -33,7 +33,7 @@ record JsonWebKey(String id, String algorithm, PublicKey key) {
     /// @throws IllegalArgumentException when it is not a key set, or has no such key
     static List<JsonWebKey> parseSet(byte[] document) {
         var keys = new ArrayList<JsonWebKey>();
-        for (var item : JsonObject.parse(document).objects("keys")) {
+        for (var item : JsonMembers.parse(document).objects("keys")) {
             boolean isForSignatures = !item.has("use") || item.text("use").equals("sig");
             if (!isForSignatures || !List.of("RSA", "EC").contains(item.text("kty"))) continue;
             try {
@@ -46,7 +46,7 @@ record JsonWebKey(String id, String algorithm, PublicKey key) {
         return List.copyOf(keys);
     }
 
-    private static PublicKey publicKey(JsonObject item) throws GeneralSecurityException {
+    private static PublicKey publicKey(JsonMembers item) throws GeneralSecurityException {
         if (item.text("kty").equals("RSA"))
             return KeyFactory.getInstance("RSA")
                     .generatePublic(new RSAPublicKeySpec(number(item, "n"), number(item, "e")));
@@ -59,7 +59,7 @@ record JsonWebKey(String id, String algorithm, PublicKey key) {
                 .generatePublic(new ECPublicKeySpec(point, parameters.getParameterSpec(ECParameterSpec.class)));
     }
 
-    private static BigInteger number(JsonObject item, String name) {
+    private static BigInteger number(JsonMembers item, String name) {
         return new BigInteger(1, Base64.getUrlDecoder().decode(item.text(name)));
     }
 }

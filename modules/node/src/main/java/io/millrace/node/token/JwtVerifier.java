@@ -42,16 +42,16 @@ public final class JwtVerifier implements TokenVerifier {
         try {
             var base64 = Base64.getUrlDecoder();
             var problem = findSignatureProblem(
-                    JsonObject.parse(base64.decode(parts[0])),
+                    JsonMembers.parse(base64.decode(parts[0])),
                     (parts[0] + "." + parts[1]).getBytes(US_ASCII),
                     base64.decode(parts[2]));
-            return problem.isPresent() ? problem.get() : checkClaims(JsonObject.parse(base64.decode(parts[1])));
+            return problem.isPresent() ? problem.get() : checkClaims(JsonMembers.parse(base64.decode(parts[1])));
         } catch (IllegalArgumentException e) {
             return new Result.Invalid("a part of it is malformed: " + e.getMessage());
         }
     }
 
-    private Optional<Result> findSignatureProblem(JsonObject header, byte[] content, byte[] signature) {
+    private Optional<Result> findSignatureProblem(JsonMembers header, byte[] content, byte[] signature) {
         var algorithm = SignatureAlgorithm.find(header.text("alg"));
         if (algorithm.isEmpty()) return invalid("its algorithm is '%s'".formatted(header.text("alg")));
         if (header.has("crit")) return invalid("it has extensions that must be understood");
@@ -76,7 +76,7 @@ public final class JwtVerifier implements TokenVerifier {
         return Optional.of(new Result.Invalid(reason));
     }
 
-    private Result checkClaims(JsonObject claims) {
+    private Result checkClaims(JsonMembers claims) {
         if (!claims.text("iss").equals(rules.issuer()))
             return new Result.Invalid("its issuer is '%s'".formatted(claims.text("iss")));
         if (claims.texts("aud").stream().noneMatch(rules.audiences()::contains))

@@ -2,14 +2,14 @@ package io.millrace.registry.avro;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonBoolean;
-import io.millrace.registry.json.JsonValue.JsonNull;
-import io.millrace.registry.json.JsonValue.JsonNumber;
-import io.millrace.registry.json.JsonValue.JsonObject;
-import io.millrace.registry.json.JsonValue.JsonString;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonBoolean;
+import io.millrace.json.JsonValue.JsonNull;
+import io.millrace.json.JsonValue.JsonNumber;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonString;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.FieldPath;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -60,7 +60,7 @@ final class AvroEncoder {
     private @Nullable Object convert(Schema schema, JsonValue value) {
         if (schema.getType() == Schema.Type.UNION) return convertForUnion(schema, value);
         if (schema.getType() == Schema.Type.RECORD && value instanceof JsonObject object) return record(schema, object);
-        if (!fits(schema, value)) throw path.malformed(Json.print(value) + " is not " + describe(schema));
+        if (!fits(schema, value)) throw path.malformed(JsonValues.print(value) + " is not " + describe(schema));
         return switch (value) {
             case JsonNull _ -> null;
             case JsonBoolean(var flag) -> flag;
@@ -100,7 +100,7 @@ final class AvroEncoder {
                 .filter(type -> type.getType() != Schema.Type.NULL)
                 .toList();
         if (others.size() == 1) return convert(others.getFirst(), value);
-        throw path.malformed(Json.print(value) + " is none of "
+        throw path.malformed(JsonValues.print(value) + " is none of "
                 + String.join(", ", types.stream().map(Schema::getFullName).toList()));
     }
 

@@ -1,8 +1,8 @@
 package io.millrace.registry.avro;
 
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonString;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonString;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.EncodedRecord;
 import io.millrace.registry.schema.ParseResult;
@@ -36,7 +36,7 @@ public final class AvroSchema implements ParsedSchema {
     /// Parses a schema after those that it refers to, so that it can use their types by name.
     public static ParseResult parse(SchemaSource source) {
         try {
-            Json.parse(source.text()); // limits the depth before the library recurses
+            JsonValues.parse(source.text()); // limits the depth before the library recurses
             var parser =
                     new Schema.Parser(source.isNew() ? NameValidator.STRICT_VALIDATOR : NameValidator.NO_VALIDATION);
             parser.setValidateDefaults(source.isNew());
@@ -65,7 +65,7 @@ public final class AvroSchema implements ParsedSchema {
     /// Avro has settled all names and types already, so that only the members are left to sort.
     @Override
     public String normalizedText() {
-        return Json.print(Json.sorted(Json.parse(canonicalText)));
+        return JsonValues.print(JsonValues.sorted(JsonValues.parse(canonicalText)));
     }
 
     @Override

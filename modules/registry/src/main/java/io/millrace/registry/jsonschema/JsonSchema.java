@@ -1,10 +1,10 @@
 package io.millrace.registry.jsonschema;
 
 import com.networknt.schema.SchemaException;
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonBoolean;
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonBoolean;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
@@ -38,14 +38,14 @@ public final class JsonSchema implements ParsedSchema {
     /// Parses a schema and those that it refers to.
     public static ParseResult parse(SchemaSource source) {
         try {
-            var document = Json.parse(source.text());
+            var document = JsonValues.parse(source.text());
             if (!(document instanceof JsonObject) && !(document instanceof JsonBoolean)) {
                 return new ParseResult.Invalid("Not a valid JSON Schema: it is neither an object nor a boolean");
             }
             String problem = source.isNew() ? RecordValidator.problemOf(document) : "";
             if (!problem.isEmpty()) return new ParseResult.Invalid("Not a valid JSON Schema: " + problem);
             var referenced = new LinkedHashMap<String, JsonValue>();
-            source.referenced().forEach((name, text) -> referenced.put(name, Json.parse(text)));
+            source.referenced().forEach((name, text) -> referenced.put(name, JsonValues.parse(text)));
             var bundle = SchemaBundle.join(document, referenced);
             return new ParseResult.Parsed(new JsonSchema(document, bundle));
         } catch (RuntimeException e) { // the library throws exceptions of many classes for invalid schemas
@@ -55,12 +55,12 @@ public final class JsonSchema implements ParsedSchema {
 
     @Override
     public String canonicalText() {
-        return Json.print(document);
+        return JsonValues.print(document);
     }
 
     @Override
     public String normalizedText() {
-        return Json.print(Json.sorted(document));
+        return JsonValues.print(JsonValues.sorted(document));
     }
 
     @Override
@@ -82,7 +82,7 @@ public final class JsonSchema implements ParsedSchema {
     public DecodedRecord decode(byte[] payload) {
         JsonValue value;
         try {
-            value = Json.parse(StandardCharsets.UTF_8
+            value = JsonValues.parse(StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(payload))
                     .toString());
@@ -97,7 +97,7 @@ public final class JsonSchema implements ParsedSchema {
     @Override
     public EncodedRecord encode(JsonValue value) {
         return switch (check(value)) {
-            case Decoded(var checked) -> new Encoded(StandardCharsets.UTF_8.encode(Json.print(checked)));
+            case Decoded(var checked) -> new Encoded(StandardCharsets.UTF_8.encode(JsonValues.print(checked)));
             case Mismatch mismatch -> mismatch;
         };
     }

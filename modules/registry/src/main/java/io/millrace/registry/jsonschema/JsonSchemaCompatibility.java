@@ -1,10 +1,10 @@
 package io.millrace.registry.jsonschema;
 
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonBoolean;
-import io.millrace.registry.json.JsonValue.JsonString;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonBoolean;
+import io.millrace.json.JsonValue.JsonString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.millrace.registry.jsonschema;
 
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonBoolean;
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonBoolean;
+import io.millrace.json.JsonValue.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.millrace.registry.protobuf;
 
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import io.millrace.registry.schema.PayloadReader;

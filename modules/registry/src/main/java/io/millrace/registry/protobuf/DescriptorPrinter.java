@@ -1,10 +1,10 @@
 package io.millrace.registry.protobuf;
 
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonNumber;
-import io.millrace.registry.json.JsonValue.JsonObject;
-import io.millrace.registry.json.JsonValue.JsonString;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonNumber;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonString;
+import io.millrace.json.JsonValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -79,7 +79,7 @@ final class DescriptorPrinter {
     }
 
     private static String quote(String value) {
-        return Json.print(new JsonString(value));
+        return JsonValues.print(new JsonString(value));
     }
 
     private void printMessage(JsonObject message) {

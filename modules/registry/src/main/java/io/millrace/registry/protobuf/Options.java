@@ -3,14 +3,14 @@ package io.millrace.registry.protobuf;
 import com.squareup.wire.schema.internal.parser.OptionElement;
 import com.squareup.wire.schema.internal.parser.OptionElement.Kind;
 import com.squareup.wire.schema.internal.parser.OptionElement.OptionPrimitive;
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonBoolean;
-import io.millrace.registry.json.JsonValue.JsonNumber;
-import io.millrace.registry.json.JsonValue.JsonObject;
-import io.millrace.registry.json.JsonValue.JsonString;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonBoolean;
+import io.millrace.json.JsonValue.JsonNumber;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonString;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.protobuf.FieldType.EnumType;
 import io.millrace.registry.protobuf.FieldType.MessageType;
 import java.math.BigDecimal;
@@ -111,7 +111,7 @@ final class Options {
                 }
                 yield "{" + String.join(", ", parts) + "}";
             }
-            default -> Json.print(value);
+            default -> JsonValues.print(value);
         };
     }
 }

@@ -1,12 +1,12 @@
 package io.millrace.registry.protobuf;
 
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonBoolean;
-import io.millrace.registry.json.JsonValue.JsonNumber;
-import io.millrace.registry.json.JsonValue.JsonObject;
-import io.millrace.registry.json.JsonValue.JsonString;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonBoolean;
+import io.millrace.json.JsonValue.JsonNumber;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonString;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.protobuf.FieldType.EnumType;
 import io.millrace.registry.protobuf.FieldType.GroupType;
 import io.millrace.registry.protobuf.FieldType.MapType;
@@ -142,7 +142,7 @@ final class ProtobufDecoder {
             else if (tag == (2 << 3 | map.value().encoding().number)) value = readValue(map.value(), 2);
             else skip((int) (tag >>> 3), (int) (tag & 7));
         }
-        String name = key instanceof JsonString(var text) ? text : Json.print(key);
+        String name = key instanceof JsonString(var text) ? text : JsonValues.print(key);
         return new JsonObject(Map.of(name, value == null ? defaultValue(map.value()) : value));
     }
 

@@ -2,14 +2,14 @@ package io.millrace.registry.protobuf;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonBoolean;
-import io.millrace.registry.json.JsonValue.JsonNull;
-import io.millrace.registry.json.JsonValue.JsonNumber;
-import io.millrace.registry.json.JsonValue.JsonObject;
-import io.millrace.registry.json.JsonValue.JsonString;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonBoolean;
+import io.millrace.json.JsonValue.JsonNull;
+import io.millrace.json.JsonValue.JsonNumber;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonString;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.protobuf.FieldType.EnumType;
 import io.millrace.registry.protobuf.FieldType.GroupType;
 import io.millrace.registry.protobuf.FieldType.MapType;
@@ -45,7 +45,7 @@ final class ProtobufEncoder {
 
     private byte[] encode(ProtoMessage message, JsonValue value) {
         var plain = WellKnownTypes.fromJson(message.name(), value);
-        if (!(plain instanceof JsonObject object)) throw path.malformed(Json.print(value) + " is not an object");
+        if (!(plain instanceof JsonObject object)) throw path.malformed(JsonValues.print(value) + " is not an object");
         var out = new ProtoOutput();
         var oneofs = new HashSet<String>();
         for (var name : object.members().keySet()) requireField(message, name);
@@ -120,7 +120,8 @@ final class ProtobufEncoder {
     }
 
     private void writeItems(ProtoField field, JsonValue value, ProtoOutput out) {
-        if (!(value instanceof JsonArray(var items))) throw path.malformed(Json.print(value) + " is not an array");
+        if (!(value instanceof JsonArray(var items)))
+            throw path.malformed(JsonValues.print(value) + " is not an array");
         var encoding = field.type().encoding();
         boolean isPacked = encoding != Encoding.LENGTH && encoding != Encoding.GROUP;
         var packed = new ProtoOutput();
@@ -138,7 +139,8 @@ final class ProtobufEncoder {
 
     /// Each entry is a message with the fields 1 and 2.
     private void writeMap(ProtoField field, MapType map, JsonValue value, ProtoOutput out) {
-        if (!(value instanceof JsonObject(var members))) throw path.malformed(Json.print(value) + " is not an object");
+        if (!(value instanceof JsonObject(var members)))
+            throw path.malformed(JsonValues.print(value) + " is not an object");
         for (var member : members.entrySet()) {
             path.enter(member.getKey());
             var entry = new ProtoOutput();
@@ -175,7 +177,7 @@ final class ProtobufEncoder {
             out.writeVarint(each.getKey());
             return out.toBytes();
         }
-        throw path.malformed(Json.print(value) + " is none of "
+        throw path.malformed(JsonValues.print(value) + " is none of "
                 + String.join(", ", type.values().values()));
     }
 
@@ -256,10 +258,10 @@ final class ProtobufEncoder {
         } catch (IllegalArgumentException _) {
             // refused below
         }
-        throw path.malformed(Json.print(value) + " is not a text in Base64");
+        throw path.malformed(JsonValues.print(value) + " is not a text in Base64");
     }
 
     private RuntimeException mismatch(Scalar scalar, JsonValue value) {
-        return path.malformed(Json.print(value) + " is not of the type " + scalar.keyword());
+        return path.malformed(JsonValues.print(value) + " is not of the type " + scalar.keyword());
     }
 }

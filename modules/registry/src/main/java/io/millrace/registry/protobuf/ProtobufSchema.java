@@ -3,7 +3,7 @@ package io.millrace.registry.protobuf;
 import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
-import io.millrace.registry.json.JsonValue;
+import io.millrace.json.JsonValue;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.EncodedRecord;
 import io.millrace.registry.schema.ParseResult;

@@ -1,7 +1,7 @@
 package io.millrace.registry.rest;
 
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue.JsonArray;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue.JsonArray;
 import io.millrace.registry.state.Decision.Accepted;
 import io.millrace.registry.state.Decision.Refused;
 import io.millrace.registry.state.RegistryError;

@@ -1,8 +1,8 @@
 package io.millrace.registry.rest;
 
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.rest.RegistryAccess.Action;
 import io.millrace.registry.state.Decision;
 import io.millrace.registry.state.Decision.Accepted;
@@ -26,7 +26,7 @@ public record RegistryReply(List<TopicRecord> records, int status, Map<String, S
     private static final Map<String, String> HEADERS = Map.of("Content-Type", "application/vnd.schemaregistry.v1+json");
 
     static RegistryReply of(JsonValue body) {
-        return ofText(Json.print(body));
+        return ofText(JsonValues.print(body));
     }
 
     static RegistryReply ofText(String body) {
@@ -41,7 +41,7 @@ public record RegistryReply(List<TopicRecord> records, int status, Map<String, S
                         changes.stream().map(RecordCodec::encode).toList(),
                         200,
                         HEADERS,
-                        Json.print(render.apply(result)));
+                        JsonValues.print(render.apply(result)));
             case Refused<T>(var error, var message) -> refusal(error, message);
         };
     }
@@ -52,7 +52,7 @@ public record RegistryReply(List<TopicRecord> records, int status, Map<String, S
                 .put("error_code", error.code())
                 .put("message", message)
                 .build();
-        return new RegistryReply(List.of(), error.httpStatus(), HEADERS, Json.print(body));
+        return new RegistryReply(List.of(), error.httpStatus(), HEADERS, JsonValues.print(body));
     }
 
     /// The response to a client that has no right for this.

@@ -1,7 +1,7 @@
 package io.millrace.registry.rest;
 
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.rest.RegistryAccess.Action;
 import io.millrace.registry.state.RegistryError;
 import io.millrace.registry.state.SchemaRequest;
@@ -40,7 +40,7 @@ record Route(
             }
             T body;
             try {
-                body = parser.apply(Json.parseObject(request.body()));
+                body = parser.apply(JsonValues.parseObject(request.body()));
             } catch (IllegalArgumentException e) {
                 return RegistryReply.refusal(RegistryError.BAD_REQUEST, "The body is invalid: " + e.getMessage());
             }

@@ -1,10 +1,10 @@
 package io.millrace.registry.rest;
 
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonNumber;
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonNumber;
+import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.registry.schema.ParseResult.Invalid;
 import io.millrace.registry.schema.ParseResult.Parsed;
 import io.millrace.registry.state.Decision;

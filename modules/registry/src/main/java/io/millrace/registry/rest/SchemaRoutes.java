@@ -1,8 +1,8 @@
 package io.millrace.registry.rest;
 
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
 import io.millrace.registry.rest.RegistryAccess.Action;
 import io.millrace.registry.schema.SchemaType;
 import io.millrace.registry.state.Decision.Accepted;

@@ -1,7 +1,7 @@
 package io.millrace.registry.rest;
 
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue.JsonArray;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue.JsonArray;
 import io.millrace.registry.rest.RegistryAccess.Action;
 import io.millrace.registry.state.RegistryRules;
 import io.millrace.registry.state.SubjectName;

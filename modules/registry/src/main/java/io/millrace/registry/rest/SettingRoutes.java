@@ -1,8 +1,8 @@
 package io.millrace.registry.rest;
 
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.registry.rest.RegistryAccess.Action;
 import io.millrace.registry.schema.CompatibilityLevel;
 import io.millrace.registry.state.RegistryConfig;

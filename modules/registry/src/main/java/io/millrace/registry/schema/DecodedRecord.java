@@ -1,6 +1,6 @@
 package io.millrace.registry.schema;
 
-import io.millrace.registry.json.JsonValue;
+import io.millrace.json.JsonValue;
 
 /// The result of decoding the key or value of a record with its schema.
 public sealed interface DecodedRecord {

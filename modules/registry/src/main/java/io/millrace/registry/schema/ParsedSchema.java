@@ -1,6 +1,6 @@
 package io.millrace.registry.schema;
 
-import io.millrace.registry.json.JsonValue;
+import io.millrace.json.JsonValue;
 import java.util.List;
 
 /// A schema of any type, parsed together with the schemas that it refers to. It is immutable.

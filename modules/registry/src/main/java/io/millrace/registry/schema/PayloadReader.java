@@ -1,6 +1,6 @@
 package io.millrace.registry.schema;
 
-import io.millrace.registry.json.JsonValue;
+import io.millrace.json.JsonValue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;

@@ -1,11 +1,11 @@
 package io.millrace.registry.state;
 
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonNull;
-import io.millrace.registry.json.JsonValue.JsonObject;
-import io.millrace.registry.json.JsonValue.JsonString;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonNull;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonString;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

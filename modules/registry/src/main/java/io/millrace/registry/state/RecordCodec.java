@@ -1,10 +1,10 @@
 package io.millrace.registry.state;
 
-import io.millrace.registry.json.Json;
-import io.millrace.registry.json.JsonObjectBuilder;
-import io.millrace.registry.json.JsonValue;
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonObjectBuilder;
+import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.SchemaReference;
 import io.millrace.registry.state.RegistryRecord.ConfigChange;
 import io.millrace.registry.state.RegistryRecord.ContextChange;
@@ -61,7 +61,7 @@ public final class RecordCodec {
                 config == null ? null : print(value(subject).putAll(config.fields()));
             case ModeChange(var subject, var mode) ->
                 mode == null ? null : print(value(subject).put("mode", mode.name()));
-            case ContextChange(var context, var exists) -> exists ? Json.print(contextNames(context)) : null;
+            case ContextChange(var context, var exists) -> exists ? JsonValues.print(contextNames(context)) : null;
             case SubjectDeletion(var subject, var lastVersion) ->
                 print(value(subject).put("version", lastVersion));
             case DeletedVersionsClearance(var scope) -> print(value(scope));
@@ -115,14 +115,14 @@ public final class RecordCodec {
     }
 
     private static String print(JsonObjectBuilder object) {
-        return Json.print(object.build());
+        return JsonValues.print(object.build());
     }
 
     /// Reads any record, also those of other versions and of damaged topics: they are [Ignored].
     public static RegistryRecord decode(TopicRecord topicRecord) {
         try {
-            var key = Json.parseObject(topicRecord.key());
-            var value = topicRecord.value() == null ? null : Json.parseObject(topicRecord.value());
+            var key = JsonValues.parseObject(topicRecord.key());
+            var value = topicRecord.value() == null ? null : JsonValues.parseObject(topicRecord.value());
             return decode(key, value);
         } catch (IllegalArgumentException e) {
             return new Ignored("the record with the key " + topicRecord.key() + " is invalid: " + e.getMessage());

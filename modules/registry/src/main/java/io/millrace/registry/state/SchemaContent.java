@@ -1,6 +1,6 @@
 package io.millrace.registry.state;
 
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.registry.schema.SchemaReference;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

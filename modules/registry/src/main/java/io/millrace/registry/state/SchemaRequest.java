@@ -1,6 +1,6 @@
 package io.millrace.registry.state;
 
-import io.millrace.registry.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonObject;
 import java.util.Set;
 
 /// A schema in a request: to be registered, found or compared.

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.registry.json.Json;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
@@ -106,11 +106,11 @@ class AvroSchemaTest {
                 "7, Order, 7 is not of the type shop.Order",
             })
     void jsonThatDoesNotMatchIsNamed(String json, String field, String reason) {
-        assertEquals(new Mismatch(field, reason), parse(ORDER).encode(Json.parse(json)));
+        assertEquals(new Mismatch(field, reason), parse(ORDER).encode(JsonValues.parse(json)));
     }
 
     private static byte[] encode(String schema, String json) {
-        var data = assertInstanceOf(Encoded.class, parse(schema).encode(Json.parse(json)))
+        var data = assertInstanceOf(Encoded.class, parse(schema).encode(JsonValues.parse(json)))
                 .data();
         var bytes = new byte[data.remaining()];
         data.get(bytes);
@@ -209,7 +209,7 @@ class AvroSchemaTest {
         String array = "{\"type\":\"array\",\"items\":";
         String text = array.repeat(100_000) + "\"int\"" + "}".repeat(100_000);
         assertInstanceOf(Invalid.class, AvroSchema.parse(new SchemaSource(text, Map.of(), true)));
-        String deep = array.repeat(Json.MAX_DEPTH - 1) + "\"int\"" + "}".repeat(Json.MAX_DEPTH - 1);
+        String deep = array.repeat(JsonValues.MAX_DEPTH - 1) + "\"int\"" + "}".repeat(JsonValues.MAX_DEPTH - 1);
         assertEquals(List.of(), parse(deep).obstaclesToRead(parse(deep)));
     }
 
@@ -237,7 +237,7 @@ class AvroSchemaTest {
     }
 
     private static String json(DecodedRecord decoded) {
-        return Json.print(assertInstanceOf(Decoded.class, decoded).value());
+        return JsonValues.print(assertInstanceOf(Decoded.class, decoded).value());
     }
 
     private static byte[] bytes(String hex) {

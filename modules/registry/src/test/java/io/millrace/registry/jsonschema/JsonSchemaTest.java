@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.registry.json.Json;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
@@ -82,7 +82,7 @@ class JsonSchemaTest {
     void aRecordCanBeAsDeepAsAnyDocument() {
         var lists = parse("{\"type\":\"array\",\"items\":{\"$ref\":\"#\"}}", Map.of());
         assertInstanceOf(Decoded.class, decode(lists, "[".repeat(100) + "]".repeat(100)));
-        String deepest = "[".repeat(Json.MAX_DEPTH) + "]".repeat(Json.MAX_DEPTH);
+        String deepest = "[".repeat(JsonValues.MAX_DEPTH) + "]".repeat(JsonValues.MAX_DEPTH);
         assertTrue(decode(lists, deepest) != null);
     }
 

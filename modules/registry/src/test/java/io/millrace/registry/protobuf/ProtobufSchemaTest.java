@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.registry.json.Json;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import io.millrace.registry.schema.EncodedRecord.Encoded;
@@ -111,7 +111,7 @@ class ProtobufSchemaTest {
         assertEquals(
                 encode(schema, json),
                 encode(schema, json.replace("a_double", "aDouble").replace("-3,", "\"-3\",")));
-        assertEquals(new Mismatch("All.a_double", "is missing"), parse(schema).encode(Json.parse("{}")));
+        assertEquals(new Mismatch("All.a_double", "is missing"), parse(schema).encode(JsonValues.parse("{}")));
     }
 
     @Test
@@ -119,7 +119,7 @@ class ProtobufSchemaTest {
         var schema = "syntax = \"proto2\"; message M { optional int32 a_b = 1; %s }";
         assertEquals(
                 new Mismatch("M.a_b", "is there twice, also as 'aB'"),
-                parse(schema.formatted("")).encode(Json.parse("{\"a_b\":1,\"aB\":2}")));
+                parse(schema.formatted("")).encode(JsonValues.parse("{\"a_b\":1,\"aB\":2}")));
         var two = schema.formatted("optional int32 aB = 2;");
         assertEquals("0008011002", encode(two, "{\"a_b\":1,\"aB\":2}"));
         assertEquals("001002", encode(two, "{\"aB\":2}"));
@@ -143,7 +143,7 @@ class ProtobufSchemaTest {
                 "{\"at\":\"noon\"}|Order.at|\"noon\" is not an object",
             })
     void jsonThatDoesNotMatchIsNamed(String json, String field, String reason) {
-        assertEquals(new Mismatch(field, reason), parse(ORDER).encode(Json.parse(json)));
+        assertEquals(new Mismatch(field, reason), parse(ORDER).encode(JsonValues.parse(json)));
     }
 
     @ParameterizedTest
@@ -279,7 +279,7 @@ class ProtobufSchemaTest {
     }
 
     private static String encode(String schema, String json) {
-        var encoded = parse(schema).encode(Json.parse(json));
+        var encoded = parse(schema).encode(JsonValues.parse(json));
         var data = assertInstanceOf(Encoded.class, encoded, encoded.toString()).data();
         var bytes = new byte[data.remaining()];
         data.get(bytes);
@@ -288,7 +288,7 @@ class ProtobufSchemaTest {
 
     private static String json(ParsedSchema schema, String hex) {
         var decoded = schema.decode(bytes(hex));
-        return Json.print(
+        return JsonValues.print(
                 assertInstanceOf(Decoded.class, decoded, decoded.toString()).value());
     }
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.registry.json.Json;
+import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.SchemaReference;
 import io.millrace.registry.state.RegistryRecord.ConfigChange;
 import io.millrace.registry.state.RegistryRecord.ContextChange;
@@ -28,12 +28,12 @@ class RecordCodecTest {
     private static final SchemaContent CONTENT = new SchemaContent("AVRO", "\"string\"", List.of(), null, null);
 
     static Stream<Arguments> records() {
-        var config = RegistryConfig.of(Json.parseObject("{\"compatibilityLevel\":\"FULL\"}"));
+        var config = RegistryConfig.of(JsonValues.parseObject("{\"compatibilityLevel\":\"FULL\"}"));
         var referring = new SchemaContent(
                 "PROTOBUF",
                 "message A {}",
                 List.of(new SchemaReference("b.proto", "b", 3)),
-                Json.parseObject("{\"properties\":{\"owner\":\"me\"}}"),
+                JsonValues.parseObject("{\"properties\":{\"owner\":\"me\"}}"),
                 null);
         return Stream.of(
                 Arguments.of(

@@ -1,10 +1,10 @@
 package io.millrace.http.rest.cluster;
 
 import io.millrace.client.cluster.ClusterState;
-import io.millrace.http.rest.route.JsonOutput;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.JsonOutput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -10,12 +10,13 @@ import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.message.MessageWriter;
-import io.millrace.http.rest.route.JsonOutput;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RequestTime;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.JsonFields;
+import io.millrace.json.JsonOutput;
 import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.time.Duration;
@@ -124,7 +125,7 @@ public final class DeadLetterRoutes {
     /// What to delete.
     private record Purge(boolean isRedrivenOnly, long beforeMs, boolean isPreview) {
 
-        private static Purge read(RequestJson json) throws Problem {
+        private static Purge read(JsonFields<Problem> json) throws Problem {
             boolean isRedrivenOnly = false;
             long beforeMs = Long.MAX_VALUE;
             boolean isPreview = false;

@@ -17,6 +17,7 @@ import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RequestTime;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.JsonFields;
 import io.millrace.model.record.LogRecord;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ public final class RedriveRoute {
     /// What to send.
     private record Wanted(DeadLetterSelection selection, long max, boolean isPreview) {
 
-        private static Wanted read(RequestJson json) throws Problem {
+        private static Wanted read(JsonFields<Problem> json) throws Problem {
             String reason = null;
             String source = null;
             String group = null;

@@ -16,6 +16,7 @@ import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RequestTime;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.JsonFields;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -83,7 +84,7 @@ public final class OffsetReset {
         });
     }
 
-    private static Wanted read(RequestJson json) throws Problem {
+    private static Wanted read(JsonFields<Problem> json) throws Problem {
         var topic = "";
         var to = "";
         int partition = -1;

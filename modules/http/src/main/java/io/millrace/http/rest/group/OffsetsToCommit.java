@@ -2,6 +2,7 @@ package io.millrace.http.rest.group;
 
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
+import io.millrace.json.JsonFields;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +22,7 @@ record OffsetsToCommit(String topic, List<Partition> partitions) {
         return RequestJson.parse(body, EXAMPLE, OffsetsToCommit::read);
     }
 
-    private static OffsetsToCommit read(RequestJson json) throws Problem {
+    private static OffsetsToCommit read(JsonFields<Problem> json) throws Problem {
         var topic = "";
         var partitions = new ArrayList<Partition>();
         for (var name = json.nextField(); name != null; name = json.nextField()) {
@@ -38,7 +39,7 @@ record OffsetsToCommit(String topic, List<Partition> partitions) {
         return new OffsetsToCommit(topic, partitions);
     }
 
-    private static Partition readPartition(RequestJson json) throws Problem {
+    private static Partition readPartition(JsonFields<Problem> json) throws Problem {
         long partition = -1;
         long offset = -1;
         var metadata = "";

@@ -2,7 +2,7 @@ package io.millrace.http.rest.message;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.read.StoredMessage;
-import io.millrace.http.rest.route.JsonOutput;
+import io.millrace.json.JsonOutput;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

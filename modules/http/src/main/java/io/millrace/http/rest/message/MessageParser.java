@@ -3,8 +3,8 @@ package io.millrace.http.rest.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.produce.NewMessage;
-import io.millrace.http.rest.route.InvalidJson;
 import io.millrace.http.rest.route.Problem;
+import io.millrace.json.JsonStreams;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -46,10 +46,13 @@ final class MessageParser {
                     + " to write the body as it is, send Content-Type: application/octet-stream";
 
     /// Messages, and whether they are a batch: then the response is a list, too.
-    record Parsed(List<NewMessage> messages, boolean isBatch) {}
+    ///
+    /// @param keysJson the key of each message as the client has sent it, for the response
+    record Parsed(List<NewMessage> messages, List<String> keysJson, boolean isBatch) {}
 
     private final byte[] body;
     private final JsonParser parser;
+    private final List<String> keysJson = new ArrayList<>();
 
     private MessageParser(byte[] body) {
         this.body = body;
@@ -63,7 +66,7 @@ final class MessageParser {
             return new MessageParser(hasMark ? Arrays.copyOfRange(body, BYTE_ORDER_MARK.length, body.length) : body)
                     .parse();
         } catch (JacksonException e) {
-            throw InvalidJson.of(e, NO_MESSAGE);
+            throw Problem.invalid(JsonStreams.describe(e), NO_MESSAGE);
         }
     }
 
@@ -86,7 +89,7 @@ final class MessageParser {
             }
         }
         if (messages.isEmpty() && !isArray) throw Problem.invalid("the body is empty", EXAMPLE);
-        return new Parsed(messages, isArray || messages.size() > 1);
+        return new Parsed(messages, keysJson, isArray || messages.size() > 1);
     }
 
     private NewMessage readMessage() throws Problem {
@@ -117,8 +120,8 @@ final class MessageParser {
             throw Problem.invalid("a message has no value", "\"value\": null deletes the key in a compacted topic");
         var newHeaders = new ArrayList<Header>();
         for (var header : headers) newHeaders.add(header.toHeader(areHeadersBase64));
-        return new NewMessage(
-                key.bytes(isKeyBase64), key.json(body), value.bytes(isBase64), newHeaders, partition, timestamp);
+        keysJson.add(key.json(body));
+        return new NewMessage(key.bytes(isKeyBase64), value.bytes(isBase64), newHeaders, partition, timestamp);
     }
 
     /// A JSON value.

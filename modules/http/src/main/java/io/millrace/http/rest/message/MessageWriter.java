@@ -3,8 +3,8 @@ package io.millrace.http.rest.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.read.StoredMessage;
-import io.millrace.http.rest.route.JsonOutput;
-import io.millrace.http.rest.route.JsonText;
+import io.millrace.json.JsonOutput;
+import io.millrace.json.JsonText;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;

@@ -9,12 +9,12 @@ import io.millrace.client.produce.NewMessage;
 import io.millrace.client.produce.RecognizedBatches;
 import io.millrace.client.produce.TopicProducer;
 import io.millrace.client.produce.TopicProducer.Outcome;
-import io.millrace.http.rest.route.JsonOutput;
-import io.millrace.http.rest.route.JsonText;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.route.Route;
+import io.millrace.json.JsonOutput;
+import io.millrace.json.JsonText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -53,7 +53,10 @@ public final class ProduceRoute implements Route {
         boolean isBinary = request.contentType().equals(BINARY);
         if (!isBinary) requireFieldsInBody(request);
         var parsed = isBinary
-                ? new MessageParser.Parsed(List.of(ofBody(request)), false)
+                ? new MessageParser.Parsed(
+                        List.of(ofBody(request)),
+                        List.of(request.option("key").map(JsonText::quote).orElse("null")),
+                        false)
                 : MessageParser.parse(request.body().array());
         var messages = parsed.messages();
         if (messages.isEmpty())
@@ -64,37 +67,35 @@ public final class ProduceRoute implements Route {
             throw Problem.invalid("an %s needs acks=all".formatted(Problem.IDEMPOTENCY_KEY), "leave acks out");
         var outcomes = new TopicProducer(request.kafka(), topic, acks, idempotencyKey, producers)
                 .write(messages, recognizedBatches);
-        if (!parsed.isBatch()) return single(topic, messages.getFirst(), outcomes.getFirst());
+        if (!parsed.isBatch()) return single(topic, parsed.keysJson().getFirst(), outcomes.getFirst());
 
         boolean isComplete = outcomes.stream().allMatch(Outcome.Written.class::isInstance);
         boolean isLines = request.contentType().equals(RestResponse.JSON_LINES);
         return RestResponse.of(isComplete ? 201 : 207, isLines ? RestResponse.JSON_LINES : RestResponse.JSON, out -> {
             if (!isLines) out.startArray();
             for (int i = 0; i < messages.size(); i++) {
-                write(topic, messages.get(i), outcomes.get(i), out);
+                write(topic, parsed.keysJson().get(i), outcomes.get(i), out);
                 if (isLines) out.newLine();
             }
             if (!isLines) out.endArray();
         });
     }
 
-    private static RestResponse single(String topic, NewMessage message, Outcome outcome) {
+    private static RestResponse single(String topic, String keyJson, Outcome outcome) {
         return switch (outcome) {
             case Outcome.Failed(var failure) -> RestResponse.problem(Problem.of(failure));
-            case Outcome.Written _ -> RestResponse.json(201, out -> write(topic, message, outcome, out));
+            case Outcome.Written _ -> RestResponse.json(201, out -> write(topic, keyJson, outcome, out));
         };
     }
 
-    private static void write(String topic, NewMessage message, Outcome outcome, JsonOutput out) {
+    private static void write(String topic, String keyJson, Outcome outcome, JsonOutput out) {
         switch (outcome) {
             case Outcome.Failed(var failure) -> Problem.of(failure).writeTo(out);
             case Outcome.Written(int partition, long offset, long timestamp) -> {
                 out.startObject().field("topic", topic).field("partition", partition);
                 if (offset < 0) out.nullField("offset");
                 else out.field("offset", offset);
-                out.field("timestamp", timestamp)
-                        .jsonField("key", message.keyJson())
-                        .endObject();
+                out.field("timestamp", timestamp).jsonField("key", keyJson).endObject();
             }
         }
     }
@@ -126,7 +127,6 @@ public final class ProduceRoute implements Route {
         long timestamp = request.number("timestamp", -1, 0, Long.MAX_VALUE);
         return new NewMessage(
                 key.map(text -> ByteBuffer.wrap(text.getBytes(UTF_8))).orElse(null),
-                key.map(JsonText::quote).orElse("null"),
                 request.body(),
                 headers,
                 partition < 0 ? null : (int) partition,

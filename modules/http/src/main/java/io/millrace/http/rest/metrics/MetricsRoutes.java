@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
-import io.millrace.http.rest.route.JsonText;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.JsonText;
 import io.millrace.metadata.image.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;

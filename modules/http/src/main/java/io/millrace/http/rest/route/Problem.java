@@ -1,6 +1,7 @@
 package io.millrace.http.rest.route;
 
 import io.millrace.client.Failure;
+import io.millrace.json.JsonOutput;
 import io.millrace.model.access.MissingRight;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.route;
 
+import io.millrace.json.JsonOutput;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;

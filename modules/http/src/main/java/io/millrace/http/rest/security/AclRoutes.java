@@ -1,10 +1,11 @@
 package io.millrace.http.rest.security;
 
-import io.millrace.http.rest.route.JsonOutput;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.JsonFields;
+import io.millrace.json.JsonOutput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -155,7 +156,7 @@ public final class AclRoutes {
         return RestResponse.json(200, acl::writeTo);
     }
 
-    private static Acl read(RequestJson json) throws Problem {
+    private static Acl read(JsonFields<Problem> json) throws Problem {
         var fields = new HashMap<String, String>();
         for (var name = json.nextField(); name != null; name = json.nextField()) {
             if (!FIELDS.contains(name)) throw json.unknownField();

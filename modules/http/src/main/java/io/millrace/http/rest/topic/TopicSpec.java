@@ -2,6 +2,7 @@ package io.millrace.http.rest.topic;
 
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
+import io.millrace.json.JsonFields;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ record TopicSpec(String name, int partitions, int replicas, Map<String, @Nullabl
         return RequestJson.parse(body, CHANGE, json -> read(json, false));
     }
 
-    private static TopicSpec read(RequestJson json, boolean isNew) throws Problem {
+    private static TopicSpec read(JsonFields<Problem> json, boolean isNew) throws Problem {
         var topic = "";
         int partitions = UNCHANGED;
         int replicas = UNCHANGED;
@@ -57,11 +58,11 @@ record TopicSpec(String name, int partitions, int replicas, Map<String, @Nullabl
         return new TopicSpec(topic, partitions, replicas, config);
     }
 
-    private static int count(RequestJson json, int max) throws Problem {
+    private static int count(JsonFields<Problem> json, int max) throws Problem {
         return json.isNull() ? UNCHANGED : (int) json.number(max);
     }
 
-    private static void readConfig(RequestJson json, Map<String, @Nullable String> config) throws Problem {
+    private static void readConfig(JsonFields<Problem> json, Map<String, @Nullable String> config) throws Problem {
         if (json.isNull()) return;
         json.startObject();
         for (var name = json.nextField(); name != null; name = json.nextField())

@@ -52,9 +52,9 @@ final class MessageParserTest {
             var message = parse(document.formatted(json)).messages().getFirst();
             assertEquals(expected, text(message.value()));
         }
-        var asKey = parse("{\"value\":1,\"key\":%s}".formatted(json)).messages().getFirst();
-        assertEquals(expected, text(asKey.key()));
-        assertEquals(json, asKey.keyJson());
+        var asKey = parse("{\"value\":1,\"key\":%s}".formatted(json));
+        assertEquals(expected, text(asKey.messages().getFirst().key()));
+        assertEquals(List.of(json), asKey.keysJson());
     }
 
     /// Parsers accept these, but then a value is not where they say.

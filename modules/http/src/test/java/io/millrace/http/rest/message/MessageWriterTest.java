@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.client.read.StoredMessage;
-import io.millrace.http.rest.route.JsonOutput;
-import io.millrace.http.rest.route.JsonText;
 import io.millrace.http.rest.route.Problem;
+import io.millrace.json.JsonOutput;
+import io.millrace.json.JsonText;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Random;

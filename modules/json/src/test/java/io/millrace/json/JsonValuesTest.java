@@ -1,4 +1,4 @@
-package io.millrace.registry.json;
+package io.millrace.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class JsonTest {
+class JsonValuesTest {
 
     @ParameterizedTest
     @ValueSource(
@@ -18,33 +18,33 @@ class JsonTest {
                 "{}"
             })
     void aDocumentIsPrintedAsItWasRead(String document) {
-        assertEquals(document, Json.print(Json.parse(document)));
+        assertEquals(document, JsonValues.print(JsonValues.parse(document)));
     }
 
     @Test
     void membersAreSortedAtAllLevels() {
         assertEquals(
                 "{\"a\":[{\"c\":1,\"d\":2}],\"b\":1}",
-                Json.print(Json.sorted(Json.parse("{\"b\":1, \"a\":[{\"d\":2, \"c\":1}]}"))));
+                JsonValues.print(JsonValues.sorted(JsonValues.parse("{\"b\":1, \"a\":[{\"d\":2, \"c\":1}]}"))));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{", "{\"a\":}", "[1,2", "{} {}", "nothing", "1e99999999", "1e-99999999"})
     void whatIsNoUsableDocumentIsRefused(String text) {
-        assertThrows(IllegalArgumentException.class, () -> Json.parse(text));
+        assertThrows(IllegalArgumentException.class, () -> JsonValues.parse(text));
     }
 
     @Test
     void aDocumentThatIsNestedTooDeeplyIsRefused() {
-        String deepest = "[".repeat(Json.MAX_DEPTH) + "]".repeat(Json.MAX_DEPTH);
-        assertEquals(deepest, Json.print(Json.parse(deepest)));
-        assertThrows(IllegalArgumentException.class, () -> Json.parse("[" + deepest + "]"));
-        assertThrows(IllegalArgumentException.class, () -> Json.parse("[".repeat(10_000_000)));
+        String deepest = "[".repeat(JsonValues.MAX_DEPTH) + "]".repeat(JsonValues.MAX_DEPTH);
+        assertEquals(deepest, JsonValues.print(JsonValues.parse(deepest)));
+        assertThrows(IllegalArgumentException.class, () -> JsonValues.parse("[" + deepest + "]"));
+        assertThrows(IllegalArgumentException.class, () -> JsonValues.parse("[".repeat(10_000_000)));
     }
 
     @Test
     void aMemberOfAnotherTypeIsNamed() {
-        var object = Json.parseObject("{\"id\":\"7\"}");
+        var object = JsonValues.parseObject("{\"id\":\"7\"}");
         var error = assertThrows(IllegalArgumentException.class, () -> object.integer("id"));
         assertEquals("\"id\" is not a whole number of 32 bits", error.getMessage());
     }

@@ -1,4 +1,4 @@
-package io.millrace.registry.json;
+package io.millrace.json;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;

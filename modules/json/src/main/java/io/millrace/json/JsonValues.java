@@ -1,11 +1,11 @@
-package io.millrace.registry.json;
+package io.millrace.json;
 
-import io.millrace.registry.json.JsonValue.JsonArray;
-import io.millrace.registry.json.JsonValue.JsonBoolean;
-import io.millrace.registry.json.JsonValue.JsonNull;
-import io.millrace.registry.json.JsonValue.JsonNumber;
-import io.millrace.registry.json.JsonValue.JsonObject;
-import io.millrace.registry.json.JsonValue.JsonString;
+import io.millrace.json.JsonValue.JsonArray;
+import io.millrace.json.JsonValue.JsonBoolean;
+import io.millrace.json.JsonValue.JsonNull;
+import io.millrace.json.JsonValue.JsonNumber;
+import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonString;
 import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 
 /// Parses JSON into values, and prints them.
-public final class Json {
+public final class JsonValues {
 
     /// Deeper documents are refused, because most code that reads schemas is recursive.
     public static final int MAX_DEPTH = 300;
@@ -37,7 +37,7 @@ public final class Json {
             .disable(JsonWriteFeature.ESCAPE_FORWARD_SLASHES)
             .build();
 
-    private Json() {}
+    private JsonValues() {}
 
     /// Parses exactly one document. Of members with the same name, the last one counts.
     ///
@@ -79,7 +79,7 @@ public final class Json {
                 yield new JsonObject(sorted);
             }
             case JsonArray(var items) ->
-                new JsonArray(items.stream().map(Json::sorted).toList());
+                new JsonArray(items.stream().map(JsonValues::sorted).toList());
             case JsonString _, JsonNumber _, JsonBoolean _, JsonNull _ -> value;
         };
     }

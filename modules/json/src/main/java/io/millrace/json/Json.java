@@ -1,4 +1,4 @@
-package io.millrace.cli.command;
+package io.millrace.json;
 
 import java.io.StringWriter;
 import java.util.ArrayList;
@@ -10,14 +10,15 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /// Reads and writes JSON, as maps, lists, strings, numbers, booleans and nulls. Documents are written on one line.
 public final class Json {
 
-    private static final JsonFactory FACTORY = new JsonFactory();
+    /// What becomes of members of an object with the same name.
+    private enum Duplicates {
+        LAST_COUNTS,
+        REFUSED
+    }
 
     private Json() {}
 
@@ -32,30 +33,22 @@ public final class Json {
         return object;
     }
 
+    /// The document of a tree of maps, lists and single values.
     public static String toJson(@Nullable Object tree) {
         var text = new StringWriter();
-        try (var generator = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+        try (var generator = JsonStreams.generator(text)) {
             writeValue(generator, tree);
         }
         return text.toString();
-    }
-
-    public static JsonGenerator generator(StringWriter writer) {
-        return FACTORY.createGenerator(ObjectWriteContext.empty(), writer);
-    }
-
-    /// A streaming parser for one UTF-8 document.
-    public static JsonParser parser(byte[] document) {
-        return FACTORY.createParser(ObjectReadContext.empty(), document);
     }
 
     /// Parses one UTF-8 document. Whole numbers become `Long`, others `Double`.
     ///
     /// @throws IllegalArgumentException if it is not exactly one JSON document
     public static @Nullable Object parse(byte[] document) {
-        try (var parser = parser(document)) {
+        try (var parser = JsonStreams.parser(document)) {
             parser.nextToken();
-            var tree = readValue(parser);
+            var tree = readValue(parser, Duplicates.LAST_COUNTS);
             if (parser.nextToken() != null) throw new IllegalArgumentException("more than one JSON document");
             return tree;
         } catch (JacksonException e) {
@@ -63,19 +56,40 @@ public final class Json {
         }
     }
 
-    private static @Nullable Object readValue(JsonParser parser) {
+    /// Parses an object that two parsers must not understand differently, such as a signed token.
+    ///
+    /// @throws IllegalArgumentException if it is not exactly one object, or has a member twice; the message
+    ///     continues a sentence that begins with the name of the document
+    public static Map<String, @Nullable Object> parseStrictObject(byte[] document) {
+        try (var parser = JsonStreams.parser(document)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT)
+                throw new IllegalArgumentException("is not a JSON object");
+            var object = readObject(parser, Duplicates.REFUSED);
+            if (parser.nextToken() != null) throw new IllegalArgumentException("is more than one JSON object");
+            return object;
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException("is not JSON", e);
+        }
+    }
+
+    private static Map<String, @Nullable Object> readObject(JsonParser parser, Duplicates duplicates) {
+        var object = new LinkedHashMap<String, @Nullable Object>();
+        for (var name = parser.nextName(); name != null; name = parser.nextName()) {
+            parser.nextToken();
+            var value = readValue(parser, duplicates);
+            if (duplicates == Duplicates.REFUSED && object.containsKey(name))
+                throw new IllegalArgumentException("has the member '%s' twice".formatted(name));
+            object.put(name, value);
+        }
+        return object;
+    }
+
+    private static @Nullable Object readValue(JsonParser parser, Duplicates duplicates) {
         return switch (parser.currentToken()) {
-            case START_OBJECT -> {
-                var object = new LinkedHashMap<String, @Nullable Object>();
-                for (var name = parser.nextName(); name != null; name = parser.nextName()) {
-                    parser.nextToken();
-                    object.put(name, readValue(parser));
-                }
-                yield object;
-            }
+            case START_OBJECT -> readObject(parser, duplicates);
             case START_ARRAY -> {
                 List<@Nullable Object> list = new ArrayList<>();
-                while (parser.nextToken() != JsonToken.END_ARRAY) list.add(readValue(parser));
+                while (parser.nextToken() != JsonToken.END_ARRAY) list.add(readValue(parser, duplicates));
                 yield list;
             }
             case VALUE_STRING -> parser.getString();

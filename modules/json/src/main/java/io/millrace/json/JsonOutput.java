@@ -1,4 +1,4 @@
-package io.millrace.http.rest.route;
+package io.millrace.json;
 
 import java.io.ByteArrayOutputStream;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.millrace.http.rest.route;
+package io.millrace.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -29,6 +29,19 @@ public final class JsonText {
         return new String(new JsonOutput().value(text).toBytes(), UTF_8);
     }
 
+    /// As [#quote], but control characters and surrogates become their codes, so a line break is not `\n`.
+    public static String quoteWithCodes(String text) {
+        var quoted = new StringBuilder(text.length() + 2).append('"');
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '"' || c == '\\') quoted.append('\\').append(c);
+            else if (c < ' ' || Character.isSurrogate(c)) quoted.append("\\u%04x".formatted((int) c));
+            else quoted.append(c);
+        }
+        return quoted.append('"').toString();
+    }
+
+    /// Bytes as the text of a JSON string.
     public static String toBase64(byte[] bytes) {
         return Base64.getEncoder().encodeToString(bytes);
     }

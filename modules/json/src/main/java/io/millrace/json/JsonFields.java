@@ -1,0 +1,123 @@
+package io.millrace.json;
+
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+
+/// Reads a request body that is a JSON object, field by field:
+///
+/// ```java
+/// for (var name = json.nextField(); name != null; name = json.nextField()) {
+///     switch (name) {
+///         case "topic" -> topic = json.text();
+///         default -> throw json.unknownField();
+///     }
+/// }
+/// ```
+///
+/// @param <E> what the caller throws for an invalid body
+public final class JsonFields<E extends Exception> {
+
+    /// Makes a value of the fields of the object.
+    @FunctionalInterface
+    public interface Content<T, E extends Exception> {
+        T read(JsonFields<E> json) throws E;
+    }
+
+    private final JsonParser parser;
+    private final Function<String, E> refusal;
+
+    private JsonFields(JsonParser parser, Function<String, E> refusal) {
+        this.parser = parser;
+        this.refusal = refusal;
+    }
+
+    /// Reads a body with one object.
+    ///
+    /// @param refusal makes the exception from what is wrong with the body
+    public static <T, E extends Exception> T parse(byte[] body, Function<String, E> refusal, Content<T, E> content)
+            throws E {
+        try (var parser = JsonStreams.parser(body)) {
+            var json = new JsonFields<>(parser, refusal);
+            if (parser.nextToken() != JsonToken.START_OBJECT) throw json.invalid("the body is no object");
+            var value = content.read(json);
+            if (parser.nextToken() != null) throw json.invalid("there is more after the object");
+            return value;
+        } catch (JacksonException e) {
+            throw refusal.apply(JsonStreams.describe(e));
+        }
+    }
+
+    /// Goes to the next field of the object, and returns its name; null at the end of the object.
+    public @Nullable String nextField() {
+        var name = parser.nextName();
+        if (name != null) parser.nextToken();
+        return name;
+    }
+
+    /// Enters the array that is the value of the field.
+    public void startArray() throws E {
+        if (parser.currentToken() != JsonToken.START_ARRAY) throw invalid(name() + " is no array");
+    }
+
+    /// Enters the next object of the array; false at its end.
+    public boolean nextObject() throws E {
+        var token = parser.nextToken();
+        if (token == JsonToken.END_ARRAY) return false;
+        if (token != JsonToken.START_OBJECT) throw invalid("an entry of the array is no object");
+        return true;
+    }
+
+    /// Enters the object that is the value of the field.
+    public void startObject() throws E {
+        if (parser.currentToken() != JsonToken.START_OBJECT) throw invalid(name() + " is no object");
+    }
+
+    public boolean isNull() {
+        return parser.currentToken() == JsonToken.VALUE_NULL;
+    }
+
+    public String text() throws E {
+        if (parser.currentToken() == JsonToken.VALUE_STRING) return parser.getString();
+        throw invalid(name() + " is no text");
+    }
+
+    /// The text of a string, a number or a boolean.
+    public String scalar() throws E {
+        return switch (parser.currentToken()) {
+            case VALUE_STRING, VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT, VALUE_TRUE, VALUE_FALSE -> parser.getString();
+            default -> throw invalid(name() + " is neither text nor a number, true or false");
+        };
+    }
+
+    public boolean flag() throws E {
+        return switch (parser.currentToken()) {
+            case VALUE_TRUE -> true;
+            case VALUE_FALSE -> false;
+            default -> throw invalid(name() + " is neither true nor false");
+        };
+    }
+
+    /// A whole number that is not negative.
+    public long number(long max) throws E {
+        boolean isWhole = parser.currentToken() == JsonToken.VALUE_NUMBER_INT
+                && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
+        long value = isWhole ? parser.getLongValue() : -1;
+        if (value >= 0 && value <= max) return value;
+        throw invalid("%s is not a whole number from 0 to %d".formatted(name(), max));
+    }
+
+    public E unknownField() {
+        return invalid("there is no field '%s' here".formatted(name()));
+    }
+
+    public E invalid(String detail) {
+        return refusal.apply(detail);
+    }
+
+    private String name() {
+        return String.valueOf(parser.currentName());
+    }
+}

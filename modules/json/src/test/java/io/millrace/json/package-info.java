@@ -1,0 +1,5 @@
+/// Tests of `json`.
+@NullMarked
+package io.millrace.json;
+
+import org.jspecify.annotations.NullMarked;
