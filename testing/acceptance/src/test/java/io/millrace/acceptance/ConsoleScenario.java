@@ -175,6 +175,25 @@ class ConsoleScenario {
     }
 
     @Test
+    void aResetCountsFromTheCommittedOffsetOrFromTheEnd(BrokerProcess broker) {
+        var topic = TestTopics.create(broker, "console-distance", 1);
+        var api = HttpApi.of(broker);
+        api.expect(201, "POST", "topics/" + topic + "/messages", "{\"value\": 1} ".repeat(300));
+        api.expect(200, "POST", "consumer-groups/" + topic + "/offsets", """
+            {"topic": "%s", "partitions": [{"partition": 0, "offset": 150}]}\
+            """.formatted(topic));
+        open(broker, "#/groups/" + topic);
+        browser.clickText("Reset offsets");
+        var choose = "const to = document.querySelector('select[name=to]'); to.value = arguments[0];"
+                + " to.dispatchEvent(new Event('input', {bubbles: true}))";
+        browser.run(choose, "shift");
+        browser.awaitText(".preview", "100 messages would be read again");
+        browser.run(choose, "last");
+        browser.awaitText(".preview", "50 messages would be skipped");
+        browser.clickText("Cancel");
+    }
+
+    @Test
     void theBannerEndsTheDrainOfANode() {
         try (var broker = BrokerProcess.start(Map.of())) {
             var api = HttpApi.of(broker);
