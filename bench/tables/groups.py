@@ -30,9 +30,10 @@ def share_groups(cluster):
         yield "read", program.result()
 
 
-def heartbeats(protocol, interval_ms):
+def heartbeats(protocol, interval_s):
     def measure(cluster):
         topic, options = cluster.create_topic(MEMBERS), cluster.options
+        interval_ms = 1000 * options.seconds(interval_s)
         with Program("Heartbeats", cluster.bootstrap, topic, protocol, options.count(IDLE_GROUPS), interval_ms,
                      CONNECTIONS) as program:
             program.result()
@@ -64,8 +65,8 @@ TABLE = Table(
     "Groups",
     [KAFKA.column, MILLRACE.column],
     [Step([KAFKA, MILLRACE], share_groups),
-     Step([MILLRACE], heartbeats("consumer", interval_ms=5000)),
-     Step([MILLRACE], heartbeats("classic", interval_ms=3000)),
+     Step([MILLRACE], heartbeats("consumer", interval_s=5)),
+     Step([MILLRACE], heartbeats("classic", interval_s=3)),
      Step([MILLRACE], rolling_restart, settings=ROLL_SETTINGS)],
     [Row("share group of one member; of four", "read", "records/s", "share_1_rec_per_s", "share_4_rec_per_s"),
      Row("share group of one member", "read", "CPU s per million records", "share_1_cpu_s_per_Mrec"),
