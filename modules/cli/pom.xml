@@ -28,9 +28,6 @@
     <dependency><groupId>org.tinylog</groupId><artifactId>tinylog-impl</artifactId><scope>runtime</scope></dependency>
   </dependencies>
   <build>
-    <resources>
-      <resource><directory>src/main/resources</directory><filtering>true</filtering></resource>
-    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -85,12 +85,14 @@ final class ModuleCompiler {
         return Files.move(written, jar, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /// All resources are texts. The only property that they name is the version.
+    /// All resources are texts. The only properties that they name are the version and the commit.
     private void addResources(Path folder, Map<String, byte[]> entries) throws IOException {
         if (!Files.isDirectory(folder)) return;
         try (var all = Files.walk(folder)) {
             for (var file : all.filter(Files::isRegularFile).toList()) {
-                var text = Files.readString(file).replace("${project.version}", sources.version());
+                var text = Files.readString(file)
+                        .replace("${project.version}", sources.version())
+                        .replace("${git.commit}", sources.commit());
                 entries.put(
                         folder.relativize(file).toString().replace('\\', '/'), text.getBytes(StandardCharsets.UTF_8));
             }

@@ -17,6 +17,7 @@ final class ModuleSources {
     private final Path checkout;
     private final List<Path> modules = new ArrayList<>();
     private final String version;
+    private final String commit;
 
     ModuleSources(Path checkout) throws IOException {
         this.checkout = checkout;
@@ -31,6 +32,7 @@ final class ModuleSources {
         var found = VERSION.matcher(Files.readString(pom));
         if (!found.find()) throw new BuildException(pom + " does not state the version of millrace.");
         version = found.group(1);
+        commit = GitCommit.of(checkout);
     }
 
     /// The folders of the modules.
@@ -41,6 +43,11 @@ final class ModuleSources {
     /// The version of the product.
     String version() {
         return version;
+    }
+
+    /// See [GitCommit#of].
+    String commit() {
+        return commit;
     }
 
     /// Every Java file of all modules.

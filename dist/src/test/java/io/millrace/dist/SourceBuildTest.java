@@ -47,7 +47,10 @@ class SourceBuildTest {
             package io.millrace.node;
             public class Main { public static Object name() { return new io.millrace.model.Name("anna"); } }
             """);
-        write("modules/node/src/main/resources/version.properties", "version=${project.version}\n");
+        write(
+                "modules/node/src/main/resources/version.properties",
+                "version=${project.version}\ncommit=${git.commit}\n");
+        write(".git/HEAD", "0123456789".repeat(4) + "\n");
         Files.createDirectories(lib);
         Files.write(lib.resolve(LIBRARY), emptyZip());
     }
@@ -61,7 +64,9 @@ class SourceBuildTest {
             var main = loader.loadClass("io.millrace.node.Main");
             assertEquals("Name[text=anna]", main.getMethod("name").invoke(null).toString());
             try (var resource = loader.getResourceAsStream("version.properties")) {
-                assertEquals("version=7.8\n", new String(resource.readAllBytes(), StandardCharsets.UTF_8));
+                assertEquals(
+                        "version=7.8\ncommit=0123456789\n",
+                        new String(resource.readAllBytes(), StandardCharsets.UTF_8));
             }
         }
         assertTrue(Files.exists(distribution.resolve("bin/millrace")));

@@ -73,7 +73,8 @@ class TarballScenario {
 
     @Test
     void itRunsWhereItWasUnpacked() throws Exception {
-        assertEquals("millrace " + VERSION + "\n", run(home + "/bin/millrace", "--version"));
+        var version = run(home + "/bin/millrace", "--version");
+        assertEquals("millrace " + VERSION + " (commit ID)\n", version.replaceFirst("[0-9a-f]{10}|unknown", "ID"));
         assertFalse(Files.exists(home.resolve("pom.xml")));
     }
 

@@ -8,12 +8,13 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.ClusterFeatures;
+import io.millrace.cli.query.NodeQueries;
+import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.json.Json;
-import java.io.IOException;
+import io.millrace.wire.BuildInfo;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -21,10 +22,12 @@ import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `millrace version`: prints the versions of this program and of Java, and the feature levels of the cluster.
+/// `millrace version`: prints the versions of this program, of Java and of each node, and the feature levels of
+/// the cluster.
 @Command(
         name = "version",
-        description = "Print the version of this program, and the id and features of the cluster if it responds.",
+        description =
+                "Print the version of this program and, if the cluster responds, its nodes' versions and features.",
         footer = {"", "The exit code is 0 even if the cluster does not respond."})
 final class Version extends CliCommand {
 
@@ -34,12 +37,14 @@ final class Version extends CliCommand {
     @Option(names = "--json", description = "Print one JSON document instead of text.")
     private boolean json;
 
-    /// Kafka's protocol does not report a broker's version, so the finalized feature levels are shown instead.
-    private record ClusterInfo(String clusterId, int nodes, Map<String, Short> features) {}
+    /// @param nodes      how many nodes serve clients
+    /// @param registered all nodes, also the fenced nodes
+    private record ClusterInfo(
+            String clusterId, int nodes, Map<String, Short> features, List<RegisteredNode> registered) {}
 
     @Override
     public int run() throws Exception {
-        var program = programVersion();
+        var program = BuildInfo.CURRENT;
         var java = Runtime.version().toString();
         CommandException failure = null;
         ClusterInfo info = null;
@@ -50,10 +55,12 @@ final class Version extends CliCommand {
             if (failure.exitCode() == ExitCode.USAGE) throw failure;
         }
         if (json) {
-            out().println(Json.toJson(Json.object("millrace", program, "java", java, "cluster", toJson(info))));
+            out().println(Json.toJson(Json.object(
+                    "millrace", program.version(), "commit", program.commit(), "java", java, "cluster", toJson(info))));
         } else {
-            out().println("millrace  " + program);
+            out().println("millrace  " + program.format());
             out().println("java      " + java);
+            if (info != null) info.registered().forEach(node -> out().println(format(node)));
             out().println("cluster   " + format(info, failure));
         }
         return ExitCode.OK;
@@ -64,7 +71,8 @@ final class Version extends CliCommand {
         return new ClusterInfo(
                 AdminCommand.await(cluster.clusterId()),
                 AdminCommand.await(cluster.nodes()).size(),
-                ClusterFeatures.describe(admin).levels());
+                ClusterFeatures.describe(admin).levels(),
+                NodeQueries.describeAll(admin));
     }
 
     private @Nullable Object toJson(@Nullable ClusterInfo info) {
@@ -73,7 +81,17 @@ final class Version extends CliCommand {
                 "bootstrap", connectionOptions.bootstrapAddresses(context()),
                 "id", info.clusterId(),
                 "nodes", info.nodes(),
-                "features", info.features());
+                "features", info.features(),
+                "versions", info.registered().stream().map(Version::toJson).toList());
+    }
+
+    private static Map<String, @Nullable Object> toJson(RegisteredNode node) {
+        return Json.object("node", node.id(), "version", node.version(), "commit", node.commit());
+    }
+
+    private static String format(RegisteredNode node) {
+        var build = node.build();
+        return String.format(Locale.ROOT, "node %-4d %s", node.id(), build == null ? "unknown" : build.format());
     }
 
     private String format(@Nullable ClusterInfo info, @Nullable CommandException failure) {
@@ -92,20 +110,11 @@ final class Version extends CliCommand {
         return ErrorExplanation.ofCluster(thrown, connectionOptions, context());
     }
 
-    /// The version of this program, from the build.
-    static String programVersion() throws IOException {
-        var properties = new Properties();
-        try (var in = Objects.requireNonNull(Version.class.getResourceAsStream("version.properties"))) {
-            properties.load(in);
-        }
-        return properties.getProperty("version", "unknown");
-    }
-
     /// Prints the version for `--version`.
     static final class ProgramVersion implements IVersionProvider {
         @Override
-        public String[] getVersion() throws IOException {
-            return new String[] {"millrace " + programVersion()};
+        public String[] getVersion() {
+            return new String[] {"millrace " + BuildInfo.CURRENT.format()};
         }
     }
 }

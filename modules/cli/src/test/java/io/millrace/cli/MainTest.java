@@ -314,7 +314,9 @@ class MainTest {
         assertTrue(String.valueOf(tree.get("millrace")).matches("\\d+\\.\\d+.*"), run.out());
         assertTrue(tree.containsKey("cluster"));
         assertEquals(null, tree.get("cluster"));
-        assertTrue(CliRun.of("--version").exits(ExitCode.OK).out().startsWith("millrace "));
+        assertEquals(
+                "millrace %s (commit %s)".formatted(tree.get("millrace"), tree.get("commit")),
+                CliRun.of("--version").exits(ExitCode.OK).out().strip());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.millrace.http;
 import io.millrace.http.rest.metrics.SampledMetrics;
 import io.millrace.model.metrics.Metrics;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.instrumentation.jvm.JvmBufferPoolMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmClassLoadingMetrics;
 import io.prometheus.metrics.instrumentation.jvm.JvmGarbageCollectorMetrics;
@@ -62,6 +63,19 @@ public final class PrometheusMetrics implements Metrics {
         var pairs = Labels.of(labels);
         checkKind(name, "gauge");
         gauges.computeIfAbsent(name, _ -> newGauges(name, help, pairs)).put(pairs, read);
+    }
+
+    /// Each name can be registered once only.
+    @Override
+    public void info(String name, String help, String... labels) {
+        var pairs = Labels.of(labels);
+        checkKind(name, "info");
+        Info.builder()
+                .name(name)
+                .help(help)
+                .labelNames(pairs.names().toArray(String[]::new))
+                .register(registry)
+                .addLabelValues(pairs.values().toArray(String[]::new));
     }
 
     @Override

@@ -36,6 +36,14 @@ class PrometheusMetricsTest {
     }
 
     @Test
+    void anInfoHasItsFactsInLabels() {
+        metrics.info("millrace_build_info", "Build.", "version", "7.8");
+        assertEquals(
+                "millrace_build_info{version=\"7.8\"} 1",
+                shown("millrace_build").getLast());
+    }
+
+    @Test
     void timingsFallIntoBuckets() {
         var timing = metrics.timing("millrace_request_seconds", "Time.", "api", "Produce");
         timing.observeNs(40_000);

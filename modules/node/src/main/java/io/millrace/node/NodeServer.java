@@ -46,7 +46,6 @@ import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.PageCacheMarker;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.StartupProgress;
-import io.millrace.node.startup.Version;
 import io.millrace.node.tls.OwnCertificate;
 import io.millrace.node.tls.TlsListeners;
 import io.millrace.replica.BatchCodecs;
@@ -56,6 +55,7 @@ import io.millrace.replica.ShardContext;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.login.PasswordChecks;
 import io.millrace.rpc.PeerApi;
+import io.millrace.wire.BuildInfo;
 import io.millrace.wire.KafkaBatchCompressor;
 import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.KafkaBatchFilter;
@@ -286,7 +286,7 @@ final class NodeServer implements AutoCloseable {
             LOG.info("node {} of cluster {} is ready", config.nodeId(), identity.clusterId());
         });
         var banner = new StartupBanner(
-                Version.current(),
+                BuildInfo.CURRENT.version(),
                 listeners.addresses(),
                 listeners.localAddress(),
                 administrator,

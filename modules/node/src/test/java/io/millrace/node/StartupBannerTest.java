@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.node.startup.Administrator;
 import io.millrace.node.startup.Administrator.SettingsFiles;
-import io.millrace.node.startup.Version;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -104,10 +103,5 @@ class StartupBannerTest {
                         DATA,
                         true)
                 .format("millrace", 1_000);
-    }
-
-    @Test
-    void theVersionIsSetByTheBuild() {
-        assertEquals(0, Version.current().replaceAll("\\d+\\.\\d+\\.\\d+.*", "").length(), Version.current());
     }
 }

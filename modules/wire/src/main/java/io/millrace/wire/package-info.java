@@ -9,7 +9,8 @@
 ///   [KafkaBatchCompressor] or [KafkaBatchFilter] as interfaces of `model.record`.
 /// - **Thread** everything is stateless or immutable, except [KafkaBatchDecompressor], which reuses its memory.
 ///
-/// The package `library` lets the codecs load their native libraries.
+/// The package `library` lets the codecs load their native libraries. [BuildInfo] has the version and the commit
+/// of this program, for nodes and the command line.
 ///
 /// Read [Request] first, then [ResponseWriter]. The generated classes are internal to kafka-clients. Its version
 /// is therefore pinned, and only `wire`, `rpc` and `broker` use them.

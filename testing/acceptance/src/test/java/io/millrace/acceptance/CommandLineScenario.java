@@ -3,10 +3,13 @@ package io.millrace.acceptance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -32,6 +35,32 @@ class CommandLineScenario {
         assertTrue(run(broker, "topic", "list").lines().stream().anyMatch(line -> line.contains(topic)));
         assertEquals(0, run(broker, "topic", "delete", topic, "--yes").code());
         assertEquals(4, run(broker, "consume", topic).code());
+    }
+
+    @Test
+    @MillraceOnly("Kafka's protocol does not report the build of a broker")
+    void commandsRestAndMetricsShowTheSameBuild(BrokerProcess broker) throws IOException {
+        var own = run(broker, "--version").lines().getFirst();
+        var build = Pattern.compile("millrace (\\d+\\.\\d+\\.\\d+) \\(commit (\\w+)\\)")
+                .matcher(own);
+        assertTrue(build.matches(), own);
+        var version = build.group(1);
+        var commit = build.group(2);
+
+        var ofNodes = run(broker, "version").lines().stream()
+                .filter(line -> line.startsWith("node "))
+                .toList();
+        assertEquals(List.of("node 1    %s (commit %s)".formatted(version, commit)), ofNodes);
+        var row = run(broker, "node", "list").lines().getLast();
+        assertTrue(row.matches(".* %s +%s".formatted(version, commit)), row);
+        var node = HttpApi.of(broker).get("nodes").at("/nodes/0");
+        assertEquals(version, node.at("/version").asText());
+        assertEquals(commit, node.at("/commit").asText());
+        try (var in = broker.httpUri("/metrics").toURL().openStream()) {
+            var metrics = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            var expected = "millrace_build_info{commit=\"%s\",version=\"%s\"} 1".formatted(commit, version);
+            assertTrue(metrics.contains(expected), metrics);
+        }
     }
 
     @Test

@@ -205,7 +205,15 @@ class ConsoleScenario {
             browser.clickText("Let it lead");
             browser.awaitText("#notes", "can lead partitions again");
             Await.until("an empty banner", () -> browser.text("#banner").isEmpty());
-            assertEquals("up", api.get("nodes").at("/nodes/0/state").asText());
+            var listed = api.get("nodes").at("/nodes/0");
+            assertEquals("up", listed.at("/state").asText());
+            open(broker, "#/nodes");
+            browser.awaitText(
+                    "main",
+                    "%s (%s)"
+                            .formatted(
+                                    listed.at("/version").asText(),
+                                    listed.at("/commit").asText()));
         }
     }
 

@@ -9,6 +9,8 @@ import io.millrace.replica.Shards;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.DiskUsage;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.BuildInfo;
+import io.millrace.wire.BuildInfoField;
 import io.millrace.wire.HeldRecordsField;
 import io.millrace.wire.LogDirStatusField;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// DescribeLogDirs, versions 1 to 5: the log directories of this node, their disk space, and the size of each
-/// partition in them.
+/// partition in them. The response also says which build the node runs.
 public final class DescribeLogDirsHandler
         implements ApiHandler<DescribeLogDirsRequestData, DescribeLogDirsResponseData> {
 
@@ -113,7 +115,9 @@ public final class DescribeLogDirsHandler
         var results = logDirs.get().stream()
                 .map(logDir -> result(context, logDir, all))
                 .toList();
-        return new DescribeLogDirsResponseData().setResults(results);
+        var response = new DescribeLogDirsResponseData().setResults(results);
+        BuildInfoField.write(BuildInfo.CURRENT, response, context.version());
+        return response;
     }
 
     private static DescribeLogDirsResult result(RequestContext context, DiskUsage logDir, List<PartitionSize> sizes) {

@@ -20,10 +20,11 @@ import picocli.CommandLine.Command;
             "  cluster, but not reachable from here); fenced (stopped, not reachable for the cluster, or its disk has",
             "  failed). A second word says: cordoned (it gets no new replicas), or emptying (all its replicas move"
                     + " away).",
+            "VERSION, COMMIT: the build that the node runs; '0.2 or older' for releases that do not report it.",
             "PROBLEM: which disk, and why; only if there is a problem.",
             "JSON:"
                     + " {\"nodes\":[{\"id\",\"host\",\"port\",\"rack\",\"state\",\"fenced\",\"leads\",\"holds\",\"problem\",",
-            "  \"cordoned\",\"movesTo\",\"logDirs\":[{\"path\",\"totalBytes\",\"usableBytes\",\"problem\"}]}]}"
+            "  \"cordoned\",\"movesTo\",\"version\",\"commit\",\"logDirs\":[{\"path\",\"totalBytes\",\"usableBytes\",\"problem\"}]}]}"
         })
 final class NodeList extends AdminCommand {
 

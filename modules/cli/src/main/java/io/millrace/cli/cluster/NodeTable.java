@@ -13,8 +13,8 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Formats nodes as a table and as JSON: address, state, the numbers of partitions led and replicated, and
-/// problems with disks.
+/// Formats nodes as a table and as JSON: address, state, the numbers of partitions led and replicated, the
+/// build, and problems with disks.
 final class NodeTable {
 
     private record Row(NodeQueries.RegisteredNode node, long leads, long holds) {}
@@ -37,7 +37,8 @@ final class NodeTable {
     Table toTable() {
         boolean hasProblems =
                 rows.stream().anyMatch(row -> !row.node().diskProblem().isEmpty());
-        var columns = new ArrayList<>(List.of("NODE", "HOST", "PORT", "RACK", "STATE", "LEADS", "HOLDS"));
+        var columns = new ArrayList<>(
+                List.of("NODE", "HOST", "PORT", "RACK", "STATE", "LEADS", "HOLDS", "VERSION", "COMMIT"));
         if (hasProblems) columns.add("PROBLEM");
         var table = new Table(columns.toArray(String[]::new));
         for (var row : rows) {
@@ -46,6 +47,7 @@ final class NodeTable {
             var cells = new ArrayList<@Nullable Object>();
             Collections.addAll(
                     cells, broker.id(), broker.host(), broker.port(), broker.rack(), state, row.leads(), row.holds());
+            Collections.addAll(cells, row.node().version(), row.node().commit());
             if (hasProblems) cells.add(problem(row));
             table.addRow(cells.toArray());
         }
@@ -67,6 +69,8 @@ final class NodeTable {
                 "fenced", row.node().state() == NodeState.FENCED,
                 "leads", row.leads(),
                 "holds", row.holds(),
+                "version", row.node().version(),
+                "commit", row.node().commit(),
                 "cordoned", row.node().isCordoned(),
                 "movesTo", row.node().movesTo().isEmpty() ? null : row.node().movesTo(),
                 "problem", problem(row),

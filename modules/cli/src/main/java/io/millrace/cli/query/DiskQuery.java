@@ -1,6 +1,8 @@
 package io.millrace.cli.query;
 
 import io.millrace.cli.command.NodeRequest;
+import io.millrace.wire.BuildInfo;
+import io.millrace.wire.BuildInfoField;
 import io.millrace.wire.LogDirStatusField;
 import java.io.IOException;
 import java.util.Collection;
@@ -16,8 +18,9 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
+import org.jspecify.annotations.Nullable;
 
-/// Asks nodes for their log directories, and whether they can write to them.
+/// Asks nodes for their log directories, whether they can write to them, and which build they run.
 ///
 /// Each node is asked over a connection of its own: a node whose disk has failed is fenced, and Kafka's Admin
 /// client does not connect to fenced nodes.
@@ -31,36 +34,45 @@ final class DiskQuery {
     /// A response has the status of a few directories.
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
+    /// What a node says.
+    ///
+    /// @param build null if it does not respond, or if the user may not describe the cluster
+    record Answer(List<LogDir> logDirs, @Nullable BuildInfo build) {
+
+        static final Answer NONE = new Answer(List.of(), null);
+    }
+
     private DiskQuery() {}
 
-    /// The log directories of each node that responds in time, by node id.
-    static Map<Integer, List<LogDir>> askAll(Admin admin, Collection<Node> nodes) {
-        var answers = new HashMap<Integer, CompletableFuture<List<LogDir>>>();
+    /// The answer of each node, by node id.
+    static Map<Integer, Answer> askAll(Admin admin, Collection<Node> nodes) {
+        var answers = new HashMap<Integer, CompletableFuture<Answer>>();
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var node : nodes)
                 answers.put(node.id(), CompletableFuture.supplyAsync(() -> askIfPossible(admin, node), threads));
         }
-        var directories = new HashMap<Integer, List<LogDir>>();
-        answers.forEach((id, answer) -> directories.put(id, answer.join()));
-        return directories;
+        var results = new HashMap<Integer, Answer>();
+        answers.forEach((id, answer) -> results.put(id, answer.join()));
+        return results;
     }
 
     /// Nothing is known of the disk of a node that does not respond. That it is down shows in its state.
-    private static List<LogDir> askIfPossible(Admin admin, Node node) {
+    private static Answer askIfPossible(Admin admin, Node node) {
         try {
             return ask(admin, node);
         } catch (IOException | ApiException _) {
-            return List.of();
+            return Answer.NONE;
         }
     }
 
-    private static List<LogDir> ask(Admin admin, Node node) throws IOException {
+    private static Answer ask(Admin admin, Node node) throws IOException {
         var request = new DescribeLogDirsRequest.Builder(
                         new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()))
                 .build(VERSION);
         var response = (DescribeLogDirsResponse) NodeRequest.send(admin, node, request, TIMEOUT_MS, MAX_RESPONSE_BYTES);
-        return response.data().results().stream()
+        var logDirs = response.data().results().stream()
                 .map(dir -> new LogDir(dir.logDir(), dir.totalBytes(), dir.usableBytes(), LogDirStatusField.read(dir)))
                 .toList();
+        return new Answer(logDirs, BuildInfoField.read(response.data()).orElse(null));
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ServerSettings;
+import io.millrace.wire.BuildInfo;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -40,17 +41,34 @@ public final class NodeQueries {
     /// @param movesTo     where its replicas move: `any`, or a node id; empty if they stay, or if it does not
     ///                    respond
     /// @param logDirs     its log directories; empty if it does not respond
+    /// @param build       null if it does not respond, or if the user may not describe the cluster
     public record RegisteredNode(
-            Node node, NodeState state, String diskProblem, boolean isCordoned, String movesTo, List<LogDir> logDirs) {
+            Node node,
+            NodeState state,
+            String diskProblem,
+            boolean isCordoned,
+            String movesTo,
+            List<LogDir> logDirs,
+            @Nullable BuildInfo build) {
 
         public RegisteredNode(Node node, NodeState state, String diskProblem) {
-            this(node, state, diskProblem, false, "", List.of());
+            this(node, state, diskProblem, false, "", List.of(), null);
         }
 
         /// For example `up, emptying`.
         public String describeState() {
             if (!movesTo.isEmpty()) return state.format() + ", emptying";
             return isCordoned ? state.format() + ", cordoned" : state.format();
+        }
+
+        /// Null if the build is not known.
+        public @Nullable String version() {
+            return build == null ? null : build.version();
+        }
+
+        /// Null if the build is not known, or is of a release that does not report its commit.
+        public @Nullable String commit() {
+            return build == null ? null : build.commit();
         }
 
         /// Whether the node gets new replicas now.
@@ -72,7 +90,8 @@ public final class NodeQueries {
         var disks = DiskQuery.askAll(admin, nodes);
         var all = new ArrayList<RegisteredNode>();
         for (var node : nodes) {
-            var logDirs = disks.getOrDefault(node.id(), List.of());
+            var answer = disks.getOrDefault(node.id(), DiskQuery.Answer.NONE);
+            var logDirs = answer.logDirs();
             var config = configs.get(node.id());
             var state = state(config, logDirs);
             var readable = state == NodeState.SILENT ? null : config;
@@ -82,7 +101,8 @@ public final class NodeQueries {
                     problem(logDirs),
                     readable != null && "*".equals(value(readable, ServerSettings.CORDONED_LOG_DIRS)),
                     readable == null ? "" : value(readable, ServerSettings.REPLICAS_MOVE_TO),
-                    logDirs));
+                    logDirs,
+                    readable != null && isOfKafka(readable) ? null : answer.build()));
         }
         return all;
     }
@@ -130,6 +150,16 @@ public final class NodeQueries {
             return entry == null || entry.value() == null ? "" : entry.value();
         } catch (ApiException _) {
             return "";
+        }
+    }
+
+    /// Kafka's brokers report no build either, but they are not an older release of Millrace. They lack a setting
+    /// that all releases have.
+    private static boolean isOfKafka(KafkaFuture<Config> config) throws Exception {
+        try {
+            return AdminCommand.await(config).get(ServerSettings.LEADERSHIP_ALLOWED.name()) == null;
+        } catch (ApiException _) {
+            return false;
         }
     }
 

@@ -6,11 +6,12 @@ import io.millrace.cli.query.LogDir;
 import io.millrace.cli.query.NodeQueries;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.model.LogDirStatus;
+import io.millrace.wire.BuildInfo;
 import java.util.List;
 import org.apache.kafka.common.Node;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// A node with two disks, of which one has failed.
 class NodeTableTest {
 
     @Test
@@ -18,12 +19,28 @@ class NodeTableTest {
         var failed = new LogDirStatus(LogDirStatus.State.FAILED, "the disk of /b has failed");
         var dirs = List.of(new LogDir("/a", 100, 40, LogDirStatus.WRITABLE), new LogDir("/b", -1, -1, failed));
         var node = new NodeQueries.RegisteredNode(
-                new Node(1, "localhost", 9092), NodeState.UP, failed.reason(), false, "", dirs);
+                new Node(1, "localhost", 9092), NodeState.UP, failed.reason(), false, "", dirs, null);
         var json = new NodeTable(List.of(node), List.of()).toJson().getFirst();
         assertEquals("up", json.get("state"));
         assertEquals("the disk of /b has failed", json.get("problem"));
         var expected = "[{path=/a, totalBytes=100, usableBytes=40, problem=null}, "
                 + "{path=/b, totalBytes=null, usableBytes=null, problem=the disk of /b has failed}]";
         assertEquals(expected, String.valueOf(json.get("logDirs")));
+    }
+
+    @Test
+    void eachNodeIsShownWithWhatIsKnownOfItsBuild() {
+        var nodes =
+                List.of(node(1, new BuildInfo("0.3.0", "0123456789")), node(2, BuildInfo.OLDER_RELEASE), node(3, null));
+        var builds = new NodeTable(nodes, List.of())
+                .toJson().stream()
+                        .map(json -> json.get("version") + ", " + json.get("commit"))
+                        .toList();
+        assertEquals(List.of("0.3.0, 0123456789", "0.2 or older, null", "null, null"), builds);
+    }
+
+    private static NodeQueries.RegisteredNode node(int id, @Nullable BuildInfo build) {
+        return new NodeQueries.RegisteredNode(
+                new Node(id, "localhost", 9092), NodeState.UP, "", false, "", List.of(), build);
     }
 }

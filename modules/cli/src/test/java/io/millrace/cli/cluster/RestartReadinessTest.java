@@ -65,6 +65,6 @@ class RestartReadinessTest {
     }
 
     private static RegisteredNode node(int id, String movesTo) {
-        return new RegisteredNode(new Node(id, "localhost", 9092), NodeState.UP, "", false, movesTo, List.of());
+        return new RegisteredNode(new Node(id, "localhost", 9092), NodeState.UP, "", false, movesTo, List.of(), null);
     }
 }

@@ -5,6 +5,8 @@ import io.millrace.client.NodeRequests;
 import io.millrace.client.topic.PartitionSizes;
 import io.millrace.config.ServerSettings;
 import io.millrace.model.LogDirStatus;
+import io.millrace.wire.BuildInfo;
+import io.millrace.wire.BuildInfoField;
 import io.millrace.wire.LogDirStatusField;
 import java.io.IOException;
 import java.util.Comparator;
@@ -20,18 +22,24 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLog
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /// A node of the cluster, as `millrace node list` shows it.
 ///
 /// @param disks    empty if it does not respond, or if the client may not see them
 /// @param settings by name; empty if it does not respond, or if the client may not see them
+/// @param build    null if it does not respond, or if the client may not see it
 public record NodeStatus(
-        DescribeClusterBroker node, NodeState state, List<DescribeLogDirsResult> disks, Map<String, String> settings) {
+        DescribeClusterBroker node,
+        NodeState state,
+        List<DescribeLogDirsResult> disks,
+        Map<String, String> settings,
+        @Nullable BuildInfo build) {
 
     private static final int DESCRIBE_CLUSTER = 2;
 
     /// What a node says of itself.
-    private record Response(List<DescribeLogDirsResult> disks, Map<String, String> settings) {}
+    private record Response(DescribeLogDirsResponseData logDirs, Map<String, String> settings) {}
 
     /// All nodes by id.
     public static List<NodeStatus> all(KafkaSession kafka) throws IOException, InterruptedException {
@@ -46,7 +54,8 @@ public record NodeStatus(
                 .sorted(Comparator.comparingInt(DescribeClusterBroker::brokerId))
                 .toList();
         var ids = nodes.stream().map(DescribeClusterBroker::brokerId).toList();
-        var answers = NodeRequests.sendToAll(ids, node -> new Response(disksOf(kafka, node), settingsOf(kafka, node)));
+        var answers =
+                NodeRequests.sendToAll(ids, node -> new Response(logDirsOf(kafka, node), settingsOf(kafka, node)));
         return nodes.stream()
                 .map(node -> of(node, Optional.ofNullable(answers.get(node.brokerId()))))
                 .toList();
@@ -56,27 +65,34 @@ public record NodeStatus(
         var state = node.isFenced()
                 ? NodeState.FENCED
                 : response.map(NodeStatus::stateOf).orElse(NodeState.SILENT);
-        var known = response.orElse(new Response(List.of(), Map.of()));
-        return new NodeStatus(node, state, known.disks(), known.settings());
+        if (response.isEmpty()) return new NodeStatus(node, state, List.of(), Map.of(), null);
+        var logDirs = response.get().logDirs();
+        return new NodeStatus(
+                node,
+                state,
+                logDirs.results(),
+                response.get().settings(),
+                BuildInfoField.read(logDirs).orElse(null));
     }
 
     private static NodeState stateOf(Response response) {
         return NodeState.ofRunning(
-                response.disks().stream().map(LogDirStatusField::read).toList(),
+                response.logDirs().results().stream()
+                        .map(LogDirStatusField::read)
+                        .toList(),
                 response.settings().getOrDefault(ServerSettings.LEADERSHIP_ALLOWED.name(), ""));
     }
 
     /// The disks without the partitions on them.
-    private static List<DescribeLogDirsResult> disksOf(KafkaSession kafka, int node)
+    private static DescribeLogDirsResponseData logDirsOf(KafkaSession kafka, int node)
             throws IOException, InterruptedException {
         return kafka.send(
-                        node,
-                        ApiKeys.DESCRIBE_LOG_DIRS,
-                        PartitionSizes.DESCRIBE_LOG_DIRS,
-                        new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()),
-                        DescribeLogDirsResponseData.class,
-                        NodeRequests.TIMEOUT)
-                .results();
+                node,
+                ApiKeys.DESCRIBE_LOG_DIRS,
+                PartitionSizes.DESCRIBE_LOG_DIRS,
+                new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()),
+                DescribeLogDirsResponseData.class,
+                NodeRequests.TIMEOUT);
     }
 
     private static Map<String, String> settingsOf(KafkaSession kafka, int node)

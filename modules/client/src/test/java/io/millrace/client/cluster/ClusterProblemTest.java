@@ -23,7 +23,7 @@ class ClusterProblemTest {
     private static final Optional<Quorum> QUORUM = Optional.of(new Quorum(Optional.of(1), List.of(1)));
 
     private static NodeStatus node(int id, NodeState state, List<DescribeLogDirsResult> disks) {
-        return new NodeStatus(new DescribeClusterBroker().setBrokerId(id), state, disks, Map.of());
+        return new NodeStatus(new DescribeClusterBroker().setBrokerId(id), state, disks, Map.of(), null);
     }
 
     /// @param partitions `LEADER REPLICAS ISR`, each with a digit per node
@@ -130,7 +130,8 @@ class ClusterProblemTest {
                 new DescribeClusterBroker().setBrokerId(2),
                 NodeState.DRAINED,
                 List.of(),
-                Map.of(ServerSettings.REPLICAS_MOVE_TO.name(), "any"));
+                Map.of(ServerSettings.REPLICAS_MOVE_TO.name(), "any"),
+                null);
         assertEquals(List.of(), find(List.of(emptied), topic()), "it will be removed");
     }
 

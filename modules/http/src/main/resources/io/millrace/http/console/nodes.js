@@ -21,6 +21,7 @@ export async function show(container, {signal, fail}) {
         node.moves_to && h('span', {class: 'badge warn'}, 'is emptied')]},
       {name: 'Address', wide: true, sort: node => node.host, cell: node => `${node.host}:${node.port}`},
       {name: 'Rack', wide: true, sort: node => node.rack ?? '', cell: node => node.rack || '–'},
+      {name: 'Version', wide: true, sort: node => node.version ?? '', cell: node => node.commit ? `${node.version} (${node.commit})` : node.version ?? '–'},
       {name: 'Leads', number: true, sort: node => node.leaders, cell: node => count(node.leaders)},
       {name: 'Holds', number: true, wide: true, sort: node => node.replicas, cell: node => count(node.replicas)},
       {name: 'Disk', cell: node => node.disks.length ? node.disks.map(disk) : '–'},

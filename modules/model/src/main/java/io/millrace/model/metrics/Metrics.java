@@ -18,6 +18,11 @@ public interface Metrics {
     /// A value that is read when metrics are collected; `read` is called on the collecting thread.
     void gauge(String name, String help, LongSupplier read, String... labels);
 
+    /// Facts that never change, as the labels of a value that is always 1. The name ends with `_info`.
+    default void info(String name, String help, String... labels) {
+        gauge(name, help, () -> 1, labels);
+    }
+
     /// Removes all metrics of `name` with exactly these labels, such as those of a deleted topic.
     void remove(String name, String... labels);
 

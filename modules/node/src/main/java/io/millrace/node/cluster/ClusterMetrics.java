@@ -6,6 +6,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.EffectiveConfig;
+import io.millrace.wire.BuildInfo;
 import java.time.Duration;
 import java.util.function.Predicate;
 
@@ -18,6 +19,13 @@ public final class ClusterMetrics {
     private ClusterMetrics() {}
 
     public static void register(Quorum quorum, EffectiveConfig configs, int nodeId, Metrics metrics) {
+        metrics.info(
+                "millrace_build_info",
+                "Always 1; the labels say which build this node runs",
+                "version",
+                BuildInfo.CURRENT.version(),
+                "commit",
+                String.valueOf(BuildInfo.CURRENT.commit()));
         metrics.gauge(
                 "millrace_partitions_under_replicated",
                 "Partitions led by this node that have replicas out of sync; replicas that a reassignment adds do not count",

@@ -23,12 +23,12 @@ import io.millrace.node.listener.ListenerLogins;
 import io.millrace.node.partition.BrokerRuntime;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
-import io.millrace.node.startup.Version;
 import io.millrace.node.tls.ListenerTls;
 import io.millrace.node.token.SavedKeys;
 import io.millrace.request.login.PasswordChecks;
 import io.millrace.request.login.SaslLogin;
 import io.millrace.rpc.PeerApi;
+import io.millrace.wire.BuildInfo;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,7 +112,7 @@ public final class RestApiStartup {
 
     /// @param appends appends to the topic of the registry
     public SchemaStore schemaStore(SchemaAppends appends) {
-        return new SchemaStore(nodeSession("schemas"), appends, Version.current());
+        return new SchemaStore(nodeSession("schemas"), appends, BuildInfo.CURRENT.version());
     }
 
     public SchemaApi schemaApi(KafkaSessions sessions, SchemaStore store) {

@@ -39,12 +39,15 @@ public final class ClusterRoutes {
 
     private static void write(NodeStatus node, List<MetadataResponsePartition> partitions, JsonOutput out) {
         int id = node.id();
+        var build = node.build();
         out.startObject()
                 .field("id", id)
                 .field("host", node.node().host())
                 .field("port", node.node().port())
                 .field("rack", node.node().rack())
-                .field("state", node.state().format());
+                .field("state", node.state().format())
+                .field("version", build == null ? null : build.version())
+                .field("commit", build == null ? null : build.commit());
         node.isCordoned()
                 .ifPresentOrElse(isCordoned -> out.field("cordoned", isCordoned), () -> out.nullField("cordoned"));
         out.field("moves_to", emptyToNull(node.movesTo()))
