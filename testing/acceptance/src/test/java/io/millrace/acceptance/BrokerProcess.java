@@ -51,8 +51,8 @@ final class BrokerProcess implements AutoCloseable {
     }
 
     /// Starts Millrace with an existing data directory, which `archive` contains as `data`.
-    static BrokerProcess startWithData(Path archive) {
-        var setup = setup(Map.of(), BrokerSetup.Detour.NONE);
+    static BrokerProcess startWithData(Path archive, Map<String, String> settings) {
+        var setup = setup(settings, BrokerSetup.Detour.NONE);
         try (var tar = ChildProcess.start("tar", setup.home(), List.of("tar", "xzf", archive.toString()))) {
             tar.awaitSuccess();
         }

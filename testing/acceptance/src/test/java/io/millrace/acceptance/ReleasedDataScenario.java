@@ -1,17 +1,24 @@
 package io.millrace.acceptance;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,20 +28,114 @@ import org.junit.jupiter.params.provider.CsvSource;
 ///
 /// `released/COMMIT` has two directories of one release: of a node that was stopped, and of one that was killed
 /// just after it had acknowledged 500 records with the key `late`. `expected.json` has what `consume --json`
-/// printed for all other records, and `group describe --json` for the groups.
+/// printed for all other records, and `group describe --json` for the groups. 9677a8e is release 0.1.
+/// 1c087a8 is release 0.2, and has also stored something with each feature that it added.
 @MillraceOnly("the data directories are Millrace's")
 class ReleasedDataScenario {
 
     private static final Path RELEASED = Path.of("src/test/resources/released").toAbsolutePath();
     private static final Pattern COMMITTED =
             Pattern.compile("\"group\":\"\\w+\"|\"topic\":\"\\w+\",\"partition\":\\d+,\"committed\":\\d+");
+    private static final Pattern ONE_DELAYED_RECORD = Pattern.compile("millrace_delayed_records 1(\\.0)?");
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final Map<String, String> WITH_ACLS = Map.of(
+            "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+            "super.users", "User:ANONYMOUS");
 
     @ParameterizedTest
     @CsvSource({"9677a8e, stopped, 0", "9677a8e, killed, 500"})
     void everythingCanBeRead(String release, String state, int lateRecords) throws IOException {
         var expected = Files.readAllLines(RELEASED.resolve(release).resolve("expected.json"));
-        try (var broker = BrokerProcess.startWithData(RELEASED.resolve(release).resolve(state + ".tar.gz"))) {
+        try (var broker = BrokerProcess.startWithData(RELEASED.resolve(release).resolve(state + ".tar.gz"), Map.of())) {
             assertReadable(expected, lateRecords, broker.bootstrap());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stopped, 0", "killed, 500"})
+    void whatTheFeaturesOfTheSecondReleaseStoredCanBeRead(String state, int lateRecords) throws IOException {
+        var expected = Files.readAllLines(RELEASED.resolve("1c087a8/expected.json"));
+        try (var broker = BrokerProcess.startWithData(RELEASED.resolve("1c087a8/" + state + ".tar.gz"), WITH_ACLS)) {
+            var bootstrap = broker.bootstrap();
+            assertReadable(expected, lateRecords, bootstrap);
+            assertUserAclsAndQuotas(bootstrap);
+            assertSchemas(broker);
+            assertView(expected, bootstrap);
+            assertDelayedRecord(broker);
+            assertShareGroupPosition(bootstrap);
+        }
+    }
+
+    private static void assertUserAclsAndQuotas(String bootstrap) throws IOException {
+        assertEquals(List.of("billing"), fields(bootstrap, "user", "users", "user"));
+        assertEquals(
+                List.of("User:billing read group billing", "User:billing read topic orders"),
+                fields(bootstrap, "acl", "acls", "user", "operation", "resourceType", "resourceName"));
+        assertEquals(
+                List.of("disk_bytes 53687091200", "producer_byte_rate 1048576"),
+                fields(bootstrap, "quota", "quotas", "name", "limit"));
+    }
+
+    /// The values of these fields for each entry of `millrace COMMAND list --json`, sorted.
+    private static List<String> fields(String bootstrap, String command, String list, String... names)
+            throws IOException {
+        var json = JSON.readTree(String.join("", run(bootstrap, command, "list", "--json")));
+        return json.required(list)
+                .valueStream()
+                .map(entry -> Stream.of(names)
+                        .map(entry::required)
+                        .map(value -> value.isNumber() ? Long.toString(value.asLong()) : value.asText())
+                        .collect(joining(" ")))
+                .sorted()
+                .toList();
+    }
+
+    private static void assertSchemas(BrokerProcess broker) {
+        assertEquals("""
+                {"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}""", get(broker, "/schemas/ids/1/schema"));
+        assertEquals("""
+                syntax = "proto3";
+
+                message Price {
+                  int64 cents = 1;
+                }
+                """, get(broker, "/schemas/ids/2/schema"));
+        assertEquals(List.of("{\"id\":7}"), run(broker.bootstrap(), "consume", "typed", "--decode"));
+    }
+
+    /// The view shows the records of `orders` whose header `codec` is `lz4`. Their values begin with that name.
+    private static void assertView(List<String> expected, String bootstrap) {
+        var shown = records(expected).stream()
+                .filter(record -> record.contains("\"value\":\"lz4 "))
+                .map(record -> record.replace("\"orders\"", "\"orders.lz4\""))
+                .toList();
+        assertEquals(200, shown.size());
+        assertEquals(shown, List.copyOf(records(run(bootstrap, "consume", "orders.lz4", "--json"))));
+    }
+
+    /// The record `waits` is due on 15 January 2027. It either still waits, or is delivered now.
+    private static void assertDelayedRecord(BrokerProcess broker) {
+        Await.value("the delayed record", Await.DEFAULT_TIMEOUT, () -> {
+            boolean isWaiting = get(broker, "/metrics").lines().anyMatch(ONE_DELAYED_RECORD.asMatchPredicate());
+            var delivered = isWaiting ? List.of("at once") : List.of("at once", "waits");
+            return Optional.of(run(broker.bootstrap(), "consume", "later")).filter(delivered::equals);
+        });
+    }
+
+    /// The group has processed the first 20 of 30 jobs.
+    private static void assertShareGroupPosition(String bootstrap) {
+        var jobs = run(bootstrap, "consume", "jobs", "--share-group", "workers", "--max", "10");
+        assertEquals(
+                IntStream.rangeClosed(21, 30).boxed().toList(),
+                jobs.stream().map(Integer::valueOf).sorted().toList());
+    }
+
+    private static String get(BrokerProcess broker, String path) {
+        try (var in = broker.httpUri(path).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -43,7 +144,7 @@ class ReleasedDataScenario {
     @Test
     void aNewerNodeJoinsAndTheClusterIsUpgraded() throws IOException {
         var expected = Files.readAllLines(RELEASED.resolve("9677a8e/expected.json"));
-        try (var broker = BrokerProcess.startWithData(RELEASED.resolve("9677a8e/stopped.tar.gz"))) {
+        try (var broker = BrokerProcess.startWithData(RELEASED.resolve("9677a8e/stopped.tar.gz"), Map.of())) {
             var invitation = String.join(
                     "", run(broker.bootstrap(), "cluster", "invite", "--json", "--data", "" + broker.dataDir()));
             var bootstrap = "127.0.0.1:" + Ports.free();
