@@ -75,10 +75,12 @@ public final class JsonFields<E extends Exception> {
         if (parser.currentToken() != JsonToken.START_OBJECT) throw invalid(name() + " is no object");
     }
 
+    /// Whether the value of the field is `null`.
     public boolean isNull() {
         return parser.currentToken() == JsonToken.VALUE_NULL;
     }
 
+    /// The value of the field, which must be a string.
     public String text() throws E {
         if (parser.currentToken() == JsonToken.VALUE_STRING) return parser.getString();
         throw invalid(name() + " is no text");
@@ -92,6 +94,7 @@ public final class JsonFields<E extends Exception> {
         };
     }
 
+    /// The value of the field, which must be `true` or `false`.
     public boolean flag() throws E {
         return switch (parser.currentToken()) {
             case VALUE_TRUE -> true;
@@ -109,10 +112,12 @@ public final class JsonFields<E extends Exception> {
         throw invalid("%s is not a whole number from 0 to %d".formatted(name(), max));
     }
 
+    /// The refusal of the current field.
     public E unknownField() {
         return invalid("there is no field '%s' here".formatted(name()));
     }
 
+    /// A refusal of the body for a reason that the caller has found.
     public E invalid(String detail) {
         return refusal.apply(detail);
     }

@@ -117,6 +117,7 @@ public final class JsonOutput {
         return this;
     }
 
+    /// Ends the document, and returns it as UTF-8.
     public byte[] toBytes() {
         generator.close();
         return bytes.toByteArray();

@@ -29,6 +29,7 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
     /// @param voters empty without a controller
     public record Quorum(Optional<Integer> leader, List<Integer> voters) {}
 
+    /// Asks the cluster.
     public static ClusterState of(KafkaSession kafka) throws IOException, InterruptedException {
         return new ClusterState(NodeStatus.all(kafka), TopicMetadata.all(kafka), quorumOf(kafka));
     }
@@ -50,10 +51,12 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
                         .toList()));
     }
 
+    /// The partitions of all topics.
     public List<MetadataResponsePartition> partitions() {
         return partitionsOf(topics);
     }
 
+    /// The partitions of these topics.
     public static List<MetadataResponsePartition> partitionsOf(List<MetadataResponseTopic> topics) {
         return topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
     }

@@ -54,6 +54,7 @@ public final class CoordinatorRequests {
     private final byte keyType;
     private volatile int coordinator = UNKNOWN;
 
+    /// For a group.
     public CoordinatorRequests(String group) {
         this(group, GROUP_KEY);
     }
@@ -63,6 +64,7 @@ public final class CoordinatorRequests {
         this.keyType = keyType;
     }
 
+    /// For the transactions of a producer.
     public static CoordinatorRequests ofTransactionalId(String id) {
         return new CoordinatorRequests(id, TRANSACTION_KEY);
     }
@@ -221,6 +223,7 @@ public final class CoordinatorRequests {
         return results;
     }
 
+    /// The name of the group, or the transactional id.
     public String group() {
         return name;
     }

@@ -64,6 +64,7 @@ public final class GroupMember {
     /// Written under the lock, and read by the thread that sends the heartbeats.
     private volatile Duration heartbeatInterval = Duration.ofSeconds(1);
 
+    /// The member joins its group with its first poll.
     public GroupMember(MemberKey key, String topic, KafkaSession kafka, Options options) {
         this.key = key;
         this.topic = topic;
@@ -227,6 +228,7 @@ public final class GroupMember {
                 .orElse(Errors.NONE);
     }
 
+    /// The offsets of the next messages, by partition.
     public synchronized Map<Integer, Long> nextOffsets() {
         return reader.positions();
     }

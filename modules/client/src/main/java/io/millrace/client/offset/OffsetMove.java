@@ -19,10 +19,12 @@ public record OffsetMove(
         return Objects.equals(from, to);
     }
 
+    /// Null if the group had no offset.
     public @Nullable Long fromOffset() {
         return from == null ? null : Long.valueOf(from.offset());
     }
 
+    /// Null if the offset is deleted.
     public @Nullable Long toOffset() {
         return to == null ? null : Long.valueOf(to.offset());
     }

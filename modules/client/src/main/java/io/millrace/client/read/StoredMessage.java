@@ -31,6 +31,7 @@ public record StoredMessage(
                 partition, record.offset(), record.timestampMs(), record.key(), record.value(), headers);
     }
 
+    /// The same message without its partition.
     public LogRecord toLogRecord() {
         var copies = new ArrayList<LogRecord.Header>(headers.size());
         for (var header : headers) copies.add(new LogRecord.Header(header.key(), Utils.wrapNullable(header.value())));

@@ -9,6 +9,7 @@ public final class Wakeup {
 
     private final Semaphore calls = new Semaphore(0);
 
+    /// Ends the current wait, or else the next wait.
     public void wake() {
         if (calls.availablePermits() == 0) calls.release();
     }

@@ -26,6 +26,7 @@ public final class ClusterRoutes {
 
     private ClusterRoutes() {}
 
+    /// `GET nodes`: each node with its state and disks.
     public static RestResponse nodes(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var nodes = NodeStatus.all(kafka);
@@ -79,6 +80,7 @@ public final class ClusterRoutes {
         return text.isEmpty() ? null : text;
     }
 
+    /// `GET cluster`: counts, and what is wrong.
     public static RestResponse cluster(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var cluster = ClusterState.of(kafka);

@@ -28,6 +28,7 @@ public final class GroupRoutes {
 
     private GroupRoutes() {}
 
+    /// `GET consumer-groups`: the groups of all nodes.
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var groups = new TreeMap<String, ListedGroup>();
@@ -73,6 +74,7 @@ public final class GroupRoutes {
         return List.of();
     }
 
+    /// `GET consumer-groups/{group}`: a group with its members.
     public static RestResponse describe(RestRequest request) throws Problem, IOException, InterruptedException {
         var group = request.parameter("group");
         var description = GroupDescription.of(request.kafka(), group);

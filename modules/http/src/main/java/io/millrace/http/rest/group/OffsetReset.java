@@ -47,6 +47,7 @@ public final class OffsetReset {
 
     private OffsetReset() {}
 
+    /// Plans the reset, and commits the offsets that change unless it is a dry run.
     public static RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var group = request.parameter("group");

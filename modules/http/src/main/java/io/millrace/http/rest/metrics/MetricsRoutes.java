@@ -42,10 +42,12 @@ public final class MetricsRoutes {
         this.others = others;
     }
 
+    /// `GET metrics/history`.
     public RestResponse history(RestRequest request) throws Problem, IOException, InterruptedException {
         return collect(request.kafka(), HISTORY + request.number("hours", 1, 1, MAX_HOURS));
     }
 
+    /// `GET metrics/topics`.
     public RestResponse topics(RestRequest request) throws Problem, IOException, InterruptedException {
         return collect(request.kafka(), TOPICS);
     }

@@ -41,6 +41,7 @@ public final class Problem extends Exception {
         return new Problem(status, title, detail, next, "");
     }
 
+    /// The request itself is wrong: status 400.
     public static Problem invalid(String detail, String next) {
         return of(400, "invalid request", detail, next);
     }
@@ -169,6 +170,7 @@ public final class Problem extends Exception {
                 : new Problem(400, "refused", detail, "", code.name());
     }
 
+    /// The HTTP status.
     public int status() {
         return status;
     }

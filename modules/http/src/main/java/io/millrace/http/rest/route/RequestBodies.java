@@ -79,6 +79,7 @@ public final class RequestBodies {
         return Problem.of(413, "too large", "a body has at most %d MiB".formatted(maxBytes >> 20), "send less at once");
     }
 
+    /// The refusal when the bodies of all requests are at their limit.
     public static Problem noMemory() {
         return Problem.of(503, "busy", "other requests take all memory for bodies", "retry later");
     }

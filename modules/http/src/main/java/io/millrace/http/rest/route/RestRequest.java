@@ -53,6 +53,7 @@ public record RestRequest(
         return value;
     }
 
+    /// A parameter after the `?`.
     public Optional<String> option(String name) {
         return Optional.ofNullable(query.get(name));
     }

@@ -22,10 +22,12 @@ public record RestResponse(
     public static final String JSON_LINES = "application/x-ndjson";
     private static final String PROBLEM = "application/problem+json";
 
+    /// A response with a JSON document.
     public static RestResponse json(int status, Consumer<JsonOutput> content) {
         return of(status, JSON, content);
     }
 
+    /// A response with JSON or JSON lines.
     public static RestResponse of(int status, String contentType, Consumer<JsonOutput> content) {
         var out = new JsonOutput();
         content.accept(out);
@@ -33,10 +35,12 @@ public record RestResponse(
         return new RestResponse(status, contentType, Map.of(), ByteBuffer.wrap(out.toBytes()), null);
     }
 
+    /// A response whose body is written while it is sent.
     public static RestResponse stream(String contentType, StreamedBody body) {
         return new RestResponse(200, contentType, Map.of(), ByteBuffer.allocate(0), body);
     }
 
+    /// A response with a problem document.
     public static RestResponse problem(Problem problem) {
         var response = of(problem.status(), PROBLEM, problem::writeTo);
         return switch (problem.status()) {
@@ -50,6 +54,7 @@ public record RestResponse(
         return new RestResponse(status, contentType, headers, body, writer);
     }
 
+    /// The same response with a further header.
     public RestResponse with(String header, String value) {
         var all = new LinkedHashMap<>(headers);
         all.put(header, value);

@@ -41,10 +41,12 @@ public final class RouteTable {
 
     private final List<Entry> entries = new ArrayList<>();
 
+    /// Adds a route; see [Entry].
     public void add(String method, String path, Set<String> parameters, Route route) {
         entries.add(new Entry(method, path, parameters, route));
     }
 
+    /// All routes, in the order in which they were added.
     public List<Entry> entries() {
         return List.copyOf(entries);
     }

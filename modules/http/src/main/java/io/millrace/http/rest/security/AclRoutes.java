@@ -72,6 +72,7 @@ public final class AclRoutes {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
+    /// `GET acls`.
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
         var response = request.kafka()
                 .send(
@@ -106,6 +107,7 @@ public final class AclRoutes {
         });
     }
 
+    /// `POST acls`.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var acl = RequestJson.parse(request.body().array(), EXAMPLE, AclRoutes::read);
         var creation = new CreateAclsRequestData.AclCreation()

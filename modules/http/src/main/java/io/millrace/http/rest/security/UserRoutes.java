@@ -41,6 +41,7 @@ public final class UserRoutes {
 
     private UserRoutes() {}
 
+    /// `GET users`.
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
         var users = users(request.kafka());
         return RestResponse.json(200, out -> {
@@ -54,6 +55,7 @@ public final class UserRoutes {
         });
     }
 
+    /// `POST users`.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var user = parse(request);
         if (user.name().isEmpty()) throw Problem.invalid("the name is missing", EXAMPLE);
@@ -77,6 +79,7 @@ public final class UserRoutes {
                 200, out -> out.startObject().field("name", name).endObject());
     }
 
+    /// `DELETE users/{user}`.
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
         var name = request.parameter("user");
         for (var mechanism : mechanisms(request.kafka(), name))

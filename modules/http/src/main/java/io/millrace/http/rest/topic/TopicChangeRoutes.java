@@ -42,6 +42,7 @@ public final class TopicChangeRoutes {
 
     private TopicChangeRoutes() {}
 
+    /// `POST topics`.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var spec = TopicSpec.parseNew(request.body().array());
@@ -127,6 +128,7 @@ public final class TopicChangeRoutes {
                 throw Problem.of(Errors.INVALID_CONFIG, Optional.of("there is no setting " + name), "topic " + topic);
     }
 
+    /// `DELETE topics/{topic}`.
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var name = request.parameter("topic");

@@ -20,6 +20,7 @@ public final class TopicRoutes {
 
     private TopicRoutes() {}
 
+    /// `GET topics`: a summary of each topic.
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
         var topics = TopicMetadata.all(request.kafka());
         var sizes = PartitionSizes.of(request.kafka(), topics);
@@ -37,6 +38,7 @@ public final class TopicRoutes {
         });
     }
 
+    /// `GET topics/{topic}`: a topic with its partitions and settings.
     public static RestResponse describe(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var topic = TopicMetadata.require(kafka, request.parameter("topic"));
