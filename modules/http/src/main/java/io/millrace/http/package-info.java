@@ -5,9 +5,9 @@
 /// [Readiness] says whether the node can serve clients. [ConsoleFiles] has the files of the console, which are in
 /// the resources of this package: `app.js` chooses the page, and each page has a module with its name.
 ///
-/// - **Responsible for** HTTP, JSON, Prometheus' formats.
+/// - **Responsible for** HTTP, the documents of its APIs, Prometheus' formats.
 /// - **Not responsible for** partitions and groups, which it reaches with Kafka requests; what is measured, and what
-/// makes a node ready.
+///   makes a node ready.
 /// - **Used by** `node`, which starts the server. Other modules record metrics through `Metrics` in `model`.
 /// - **Thread** one virtual thread per request, so code here may block; metrics may be used on any thread.
 ///

@@ -6,7 +6,7 @@
 /// - **Responsible for** files, offsets, indexes, checksums, recovery after a crash, the state of idempotent
 ///   producers, retention, compaction.
 /// - **Not responsible for** requests, brokers, leaders, groups, or why a leader epoch changes.
-/// - **Used by** `replica`. Besides, `node` opens each `LogDirectory`, and `broker` runs lookups and sends slices.
+/// - **Used by** `replica`. Besides, `node` opens each `LogDirectory`, and request handlers read and send slices.
 /// - **Thread** a [Log] and its components belong to one event loop.
 ///
 /// Read [Log] first, with its invariants, then [LogTail]. The entry point is `directory.LogDirectory`.

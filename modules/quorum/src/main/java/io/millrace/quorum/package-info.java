@@ -8,7 +8,7 @@
 /// - **Responsible for** the metadata quorum: leadership, terms, voters, log entries, snapshots; for heartbeats
 ///   and fencing; for when replicas are moved to balance the cluster; and for measuring disk quotas.
 /// - **Not responsible for** what the metadata means, the data of partitions, requests of clients.
-/// - **Used by** `broker`; created by `node`.
+/// - **Used by** `request`, `queue` and `broker`; created by `node`.
 /// - **Thread** each [Quorum] belongs to one event loop, the *quorum loop*. It completes promises on the event
 ///   loop of the caller, and its image may be read from any thread. A log calls its reader on its own threads, one
 ///   call at a time.

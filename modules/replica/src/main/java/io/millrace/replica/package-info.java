@@ -6,7 +6,7 @@
 /// - **Responsible for** leading and following partitions, the high watermark, the ISR, retention, compaction and
 ///   verification schedules.
 /// - **Not responsible for** requests, connections, consumer groups, the metadata quorum, the format of log files.
-/// - **Used by** `broker` (data) and `node` (metadata images, start, stop).
+/// - **Used by** `request`, `queue` and `broker` (data), and `node` (metadata images, start, stop).
 /// - **Thread** a shard and its partitions belong to one event loop; only [Shards] may be used from any thread.
 ///
 /// Read [Partition] first, then [Shard]. The types by topic:

@@ -5,15 +5,16 @@
 ///
 /// - **Responsible for** Kafka's messages, headers, versions and compression codecs.
 /// - **Not responsible for** sockets, files, or the meaning of requests.
-/// - **Used by** `broker`. Modules that read or rewrite batches get [KafkaRecordReader], [KafkaBatchDecompressor],
-///   [KafkaBatchCompressor] or [KafkaBatchFilter] as interfaces of `model.record`.
+/// - **Used by** the modules that handle or send Kafka requests. Modules that read or rewrite batches get
+///   [KafkaRecordReader], [KafkaBatchDecompressor], [KafkaBatchCompressor] or [KafkaBatchFilter] as interfaces
+///   of `model.record`.
 /// - **Thread** everything is stateless or immutable, except [KafkaBatchDecompressor], which reuses its memory.
 ///
 /// The package `library` lets the codecs load their native libraries. [BuildInfo] has the version and the commit
 /// of this program, for nodes and the command line.
 ///
 /// Read [Request] first, then [ResponseWriter]. The generated classes are internal to kafka-clients. Its version
-/// is therefore pinned, and only `wire`, `rpc` and `broker` use them.
+/// is therefore pinned, and ARCHITECTURE.md lists the modules that may use them.
 @NullMarked
 package io.millrace.wire;
 

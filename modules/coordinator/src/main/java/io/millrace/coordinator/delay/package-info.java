@@ -12,7 +12,7 @@
 ///
 /// - **Responsible for** the order of deliveries, duplicates, cancellations, the outcome of transactions, and the
 ///   limits on memory.
-/// - **Not responsible for** reading and writing the log, or sending records: `broker` does that.
+/// - **Not responsible for** reading and writing the log, or sending records: `queue.delay` does that.
 @NullMarked
 package io.millrace.coordinator.delay;
 

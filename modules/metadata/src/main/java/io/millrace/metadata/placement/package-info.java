@@ -6,7 +6,7 @@
 /// - **Responsible for** the order in which nodes are preferred, and what an operator has decided about a node
 ///   ([io.millrace.metadata.placement.NodeSettings]).
 /// - **Not responsible for** when replicas are placed or moved.
-/// - **Used by** `metadata.controller` and `metadata.balance`; `quorum` and `broker` read the settings.
+/// - **Used by** `metadata.controller` and `metadata.balance`; `quorum` and `request` read the settings.
 /// - **Thread** everything is immutable or a pure function.
 @NullMarked
 package io.millrace.metadata.placement;

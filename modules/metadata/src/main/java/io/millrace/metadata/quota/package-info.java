@@ -7,7 +7,7 @@
 /// - **Responsible for** the names of quotas, their valid values, and their precedence.
 /// - **Not responsible for** what clients use of them.
 /// - **Used by** `metadata.controller`, which changes quotas, `quorum`, which measures the use of disks, and
-///   `broker`, which applies quotas.
+///   `request`, which applies quotas.
 /// - **Thread** everything is immutable or a pure function.
 @NullMarked
 package io.millrace.metadata.quota;

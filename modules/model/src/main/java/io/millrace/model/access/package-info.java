@@ -6,7 +6,7 @@
 /// - **Responsible for** Kafka's rules of access control.
 /// - **Not responsible for** which rights a request needs: that is `broker.access`. Who the client is: that is
 ///   `request.login`.
-/// - **Used by** `metadata`, which stores ACLs; `broker`; and `cli`, which explains decisions.
+/// - **Used by** `metadata`, which stores ACLs; `request` and its handlers; and `cli`, which explains decisions.
 /// - **Thread** everything is immutable.
 @NullMarked
 package io.millrace.model.access;

@@ -6,7 +6,7 @@
 /// - **Responsible for** the order of deciding, applying, writing and responding; timers; pending requests and
 ///   background tasks.
 /// - **Not responsible for** what the state machine does, how its records are encoded, who leads the partition.
-/// - **Used by** `broker`, which connects it to a partition and its loop.
+/// - **Used by** `request`, `queue` and `broker`, which connect it to a partition and its loop.
 /// - **Thread** everything here belongs to the loop of its partition.
 ///
 /// Read [StateMachineHost] first; [StateMachineLog] is all it needs of its partition.
