@@ -20,7 +20,7 @@ public sealed interface ResetTarget {
     record Shift(long records) implements ResetTarget {}
 
     /// Offsets that were saved. A partition without a saved offset loses its committed offset.
-    record Restore(Map<TopicPartition, OffsetAndMetadata> saved) implements ResetTarget {}
+    record Restore(Map<TopicPartition, ? extends @Nullable OffsetAndMetadata> saved) implements ResetTarget {}
 
     Pattern SHIFT = Pattern.compile("committed([+-]\\d{1,18})");
 

@@ -156,8 +156,18 @@ class HttpListenerTest {
             assertThrows(IOException.class, exchange.getRequestBody()::readAllBytes);
             exchange.sendResponseHeaders(400, -1);
         });
-        var responses = send("POST /refusing HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n"
-                + "x\r\n\r\n0\r\n\r\nGET /hidden HTTP/1.1\r\nConnection: close\r\n\r\n");
+        var responses = send("""
+            POST /refusing HTTP/1.1\r
+            Transfer-Encoding: chunked\r
+            \r
+            x\r
+            \r
+            0\r
+            \r
+            GET /hidden HTTP/1.1\r
+            Connection: close\r
+            \r
+            """);
         assertEquals(1, count(responses, "HTTP/1.1 "), responses);
         assertTrue(responses.contains("Connection: close\r\n"), responses);
     }
