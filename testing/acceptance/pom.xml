@@ -19,8 +19,6 @@
     <acceptance.kafka.lib></acceptance.kafka.lib>
     <acceptance.millrace>${project.basedir}/../../dist/target/millrace/bin/millrace</acceptance.millrace>
     <kafka.tools.version>4.3.1</kafka.tools.version>
-    <!-- Most nodes run for seconds, and would spend much of that time optimising. Nightly runs use the defaults. -->
-    <acceptance.node.options>-XX:TieredStopAtLevel=1</acceptance.node.options>
     <!-- When the jars of other Java clients are fetched: never for the quick tier. -->
     <other.clients.phase>none</other.clients.phase>
   </properties>
@@ -240,9 +238,6 @@
           <includes><include>**/*Scenario.java</include></includes>
           <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <environmentVariables>
-            <MILLRACE_JVM_OPTS>${acceptance.node.options}</MILLRACE_JVM_OPTS>
-          </environmentVariables>
           <systemPropertyVariables>
             <acceptance.peer>${acceptance.peer}</acceptance.peer>
             <acceptance.kafka.lib>${acceptance.kafka.lib}</acceptance.kafka.lib>
@@ -264,10 +259,7 @@
     </profile>
     <profile>
       <id>nightly</id>
-      <properties>
-        <other.clients.phase>pre-integration-test</other.clients.phase>
-        <acceptance.node.options></acceptance.node.options>
-      </properties>
+      <properties><other.clients.phase>pre-integration-test</other.clients.phase></properties>
     </profile>
   </profiles>
 </project>
