@@ -66,13 +66,26 @@ final class Version extends CliCommand {
         return ExitCode.OK;
     }
 
-    private static ClusterInfo describeCluster(Admin admin) throws Exception {
+    private ClusterInfo describeCluster(Admin admin) throws Exception {
         var cluster = admin.describeCluster();
         return new ClusterInfo(
                 AdminCommand.await(cluster.clusterId()),
                 AdminCommand.await(cluster.nodes()).size(),
                 ClusterFeatures.describe(admin).levels(),
-                NodeQueries.describeAll(admin));
+                registeredNodes(admin));
+    }
+
+    /// Empty if the nodes cannot be asked; what is known about the cluster is printed anyway.
+    private List<RegisteredNode> registeredNodes(Admin admin) throws InterruptedException {
+        try {
+            return NodeQueries.describeAll(admin);
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            var failure = ErrorExplanation.ofCluster(e, connectionOptions, context());
+            note("the versions of the nodes are unknown: " + failure.getMessage());
+            return List.of();
+        }
     }
 
     private @Nullable Object toJson(@Nullable ClusterInfo info) {
