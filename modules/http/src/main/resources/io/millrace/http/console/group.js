@@ -70,7 +70,7 @@ const TARGETS = {
 function place(target, value) {
   switch (target) {
     case 'time': return String(new Date(value).getTime());
-    case 'shift': return `committed${value < 0 ? '' : '+'}${Number(value)}`;
+    case 'shift': return `${value < 0 ? '' : '+'}${Number(value)}`;
     case 'last': return `end-${Number(value)}`;
     case 'offset': return `offset:${Number(value)}`;
     default: return target;
