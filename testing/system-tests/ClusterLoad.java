@@ -32,7 +32,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.LongSerializer;
 
-/// The clients of `rolling-upgrade`, `resize` and `busy-cluster`: a producer and a consumer group with default settings.
+/// The clients of `rolling-upgrade`, `resize` and `busy-cluster`: a producer and a consumer group with default
+/// settings.
 ///
 /// Reads commands from standard input, and prints one line for each:
 ///
@@ -44,7 +45,8 @@ import org.apache.kafka.common.serialization.LongSerializer;
 /// - `even NODES`: waits until this many nodes get about the same share of that traffic
 /// - `observe SECONDS`: lets the clients run for this long, to have latencies to compare with
 /// - `report STEP`: prints what the producer has seen since the last report, and the longest time of a metadata change
-/// - `finish MAX_WAIT_MS`: stops the producer, and checks that both consumers and all partitions have exactly its records,
+/// - `finish MAX_WAIT_MS`: stops the producer, and checks that both consumers and all partitions have exactly its
+/// records,
 ///   and how long they have waited
 class ClusterLoad {
 
@@ -165,7 +167,9 @@ class ClusterLoad {
                     new ConfigEntry("retention.ms", String.valueOf(86_400_000 + value)), AlterConfigOp.OpType.SET);
             long startNs = System.nanoTime();
             try {
-                admin.incrementalAlterConfigs(Map.of(topic, List.of(change))).all().get();
+                admin.incrementalAlterConfigs(Map.of(topic, List.of(change)))
+                        .all()
+                        .get();
             } catch (ExecutionException | InterruptedException e) {
                 System.err.println("a metadata change failed: " + e);
             }
@@ -190,7 +194,8 @@ class ClusterLoad {
             var holding = new TreeMap<Integer, Integer>();
             for (var topic : describeAll(admin)) {
                 for (var partition : topic.partitions()) {
-                    if (partition.leader() != null) leading.merge(partition.leader().id(), 1, Integer::sum);
+                    if (partition.leader() != null)
+                        leading.merge(partition.leader().id(), 1, Integer::sum);
                     partition.replicas().forEach(node -> holding.merge(node.id(), 1, Integer::sum));
                 }
             }
@@ -206,7 +211,8 @@ class ClusterLoad {
         double average = counts.values().stream().mapToInt(Integer::intValue).sum() / (double) nodes;
         return counts.size() == nodes
                 && counts.values().stream()
-                        .allMatch(count -> Math.abs(count - average) <= Math.max(MAX_IMBALANCE, MAX_RELATIVE_IMBALANCE * average));
+                        .allMatch(count ->
+                                Math.abs(count - average) <= Math.max(MAX_IMBALANCE, MAX_RELATIVE_IMBALANCE * average));
     }
 
     private String awaitEvenTraffic(SkewedTraffic traffic, int nodes) throws Exception {
@@ -214,12 +220,14 @@ class ClusterLoad {
         while (true) {
             var percent = traffic.percentByLeader();
             var elapsed = Duration.ofNanos(System.nanoTime() - startNs);
-            var state = "after %d s the nodes lead %s percent of %.1f MiB/s".formatted(
-                    elapsed.toSeconds(),
-                    percent.values().stream().map("%.1f"::formatted).toList(),
-                    traffic.acknowledgedMibPerSecond());
+            var state = "after %d s the nodes lead %s percent of %.1f MiB/s"
+                    .formatted(
+                            elapsed.toSeconds(),
+                            percent.values().stream().map("%.1f"::formatted).toList(),
+                            traffic.acknowledgedMibPerSecond());
             boolean isEven = percent.size() == nodes
-                    && percent.values().stream().allMatch(share -> Math.abs(share * nodes / 100 - 1) <= MAX_RELATIVE_IMBALANCE);
+                    && percent.values().stream()
+                            .allMatch(share -> Math.abs(share * nodes / 100 - 1) <= MAX_RELATIVE_IMBALANCE);
             if (isEven) return "even: " + state;
             if (elapsed.compareTo(BALANCE_TIMEOUT) > 0) return timedOut("not even: " + state);
             LockSupport.parkNanos(500_000_000);
@@ -228,7 +236,10 @@ class ClusterLoad {
 
     private static Collection<TopicDescription> describeAll(Admin admin) throws Exception {
         var options = new ListTopicsOptions().listInternal(true);
-        return admin.describeTopics(admin.listTopics(options).names().get()).allTopicNames().get().values();
+        return admin.describeTopics(admin.listTopics(options).names().get())
+                .allTopicNames()
+                .get()
+                .values();
     }
 
     /// Reads until all records are there.
@@ -260,11 +271,13 @@ class ClusterLoad {
                 partition -> partition.replicas().stream().noneMatch(replica -> replica.id() == node));
     }
 
-    private String awaitAllPartitions(Admin admin, Duration timeout, String what, Predicate<TopicPartitionInfo> condition)
-            throws Exception {
+    private String awaitAllPartitions(
+            Admin admin, Duration timeout, String what, Predicate<TopicPartitionInfo> condition) throws Exception {
         long startNs = System.nanoTime();
         while (true) {
-            boolean isMet = describeAll(admin).stream().flatMap(topic -> topic.partitions().stream()).allMatch(condition);
+            boolean isMet = describeAll(admin).stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .allMatch(condition);
             var elapsed = Duration.ofNanos(System.nanoTime() - startNs);
             if (isMet) return "after %d s all partitions %s".formatted(elapsed.toSeconds(), what);
             if (elapsed.compareTo(timeout) > 0) return timedOut("not all partitions " + what);

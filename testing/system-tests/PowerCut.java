@@ -98,8 +98,20 @@ class PowerCut {
     /// Writes until the thread is interrupted.
     private void write(String topic, Random random, CountDownLatch counted) {
         Map<String, Object> config = Map.of(
-                "bootstrap.servers", bootstrap, "acks", "all", "linger.ms", 1, "batch.size", 32768,
-                "max.request.size", 2_000_000, "delivery.timeout.ms", 30_000, "request.timeout.ms", 10_000);
+                "bootstrap.servers",
+                bootstrap,
+                "acks",
+                "all",
+                "linger.ms",
+                1,
+                "batch.size",
+                32768,
+                "max.request.size",
+                2_000_000,
+                "delivery.timeout.ms",
+                30_000,
+                "request.timeout.ms",
+                10_000);
         var bytes = new ByteArraySerializer();
         var producer = new KafkaProducer<>(config, bytes, bytes);
         try {
@@ -139,10 +151,12 @@ class PowerCut {
 
     private String check(String topic) {
         var expected = new HashMap<>(acknowledged);
-        if (!topic.equals("*")) expected.keySet().removeIf(id -> !id.partition().topic().equals(topic));
+        if (!topic.equals("*"))
+            expected.keySet().removeIf(id -> !id.partition().topic().equals(topic));
         int count = expected.size();
         var wrong = new TreeSet<String>();
-        var partitions = expected.keySet().stream().map(RecordId::partition).distinct().toList();
+        var partitions =
+                expected.keySet().stream().map(RecordId::partition).distinct().toList();
         long read = read(partitions, record -> {
             var id = new RecordId(new TopicPartition(record.topic(), record.partition()), record.offset());
             var what = expected.remove(id);

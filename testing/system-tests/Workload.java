@@ -56,8 +56,13 @@ class Workload {
             case "drop" -> drop(args[1], rest.get(0));
             case "fill" -> fill(args[1], rest.get(0), Integer.parseInt(rest.get(1)), rest.get(2), Path.of(rest.get(3)));
             case "one" -> one(args[1], rest.get(0), rest.get(1), Path.of(rest.get(2)));
-            case "send" -> send(args[1], rest.get(0), Integer.parseInt(rest.get(1)), Long.parseLong(rest.get(2)),
-                    Path.of(rest.get(3)));
+            case "send" ->
+                send(
+                        args[1],
+                        rest.get(0),
+                        Integer.parseInt(rest.get(1)),
+                        Long.parseLong(rest.get(2)),
+                        Path.of(rest.get(3)));
             case "check" -> check(args[1], rest);
             case "start" -> start(args[1], rest.get(0));
             case "commit" -> commit(args[1], rest.get(0), Long.parseLong(rest.get(1)));
@@ -68,8 +73,8 @@ class Workload {
     }
 
     private static Admin admin(String bootstrap) {
-        return Admin.create(Map.of("bootstrap.servers", bootstrap, "default.api.timeout.ms", 20_000,
-                "request.timeout.ms", 10_000));
+        return Admin.create(
+                Map.of("bootstrap.servers", bootstrap, "default.api.timeout.ms", 20_000, "request.timeout.ms", 10_000));
     }
 
     private static boolean create(String bootstrap, List<String> args) throws Exception {
@@ -93,9 +98,19 @@ class Workload {
     }
 
     private static KafkaProducer<byte[], byte[]> producer(String bootstrap, int seconds) {
-        Map<String, Object> config = Map.of("bootstrap.servers", bootstrap, "acks", "all", "linger.ms", 1,
-                "delivery.timeout.ms", seconds * 1000, "request.timeout.ms", Math.min(seconds * 1000 - 1, 5_000),
-                "max.block.ms", seconds * 1000);
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers",
+                bootstrap,
+                "acks",
+                "all",
+                "linger.ms",
+                1,
+                "delivery.timeout.ms",
+                seconds * 1000,
+                "request.timeout.ms",
+                Math.min(seconds * 1000 - 1, 5_000),
+                "max.block.ms",
+                seconds * 1000);
         var bytes = new ByteArraySerializer();
         return new KafkaProducer<>(config, bytes, bytes);
     }
@@ -105,7 +120,8 @@ class Workload {
         var failures = new ArrayList<Exception>();
         var random = new Random();
         long[] sent = new long[1];
-        try (var lines = append(acked); var producer = producer(bootstrap, Integer.parseInt(seconds))) {
+        try (var lines = append(acked);
+                var producer = producer(bootstrap, Integer.parseInt(seconds))) {
             for (long i = 0; i < 1_000_000; i++) {
                 synchronized (failures) {
                     if (!failures.isEmpty()) break;
@@ -124,13 +140,15 @@ class Workload {
                 });
             }
         }
-        return print("%d acknowledged, then: %s".formatted(sent[0], failures.isEmpty() ? "no record failed" : failures.get(0)));
+        return print("%d acknowledged, then: %s"
+                .formatted(sent[0], failures.isEmpty() ? "no record failed" : failures.get(0)));
     }
 
     private static boolean one(String bootstrap, String topic, String seconds, Path acked) throws Exception {
         var value = new byte[VALUE_BYTES];
         new Random().nextBytes(value);
-        try (var lines = append(acked); var producer = producer(bootstrap, Integer.parseInt(seconds))) {
+        try (var lines = append(acked);
+                var producer = producer(bootstrap, Integer.parseInt(seconds))) {
             var metadata = producer.send(new ProducerRecord<>(topic, value)).get();
             appendLine(lines, topic, metadata.partition(), metadata.offset(), value);
             return print("acknowledged at offset " + metadata.offset());
@@ -143,12 +161,14 @@ class Workload {
     private static boolean send(String bootstrap, String topic, int count, long timestampMs, Path acked)
             throws Exception {
         var random = new Random();
-        try (var lines = append(acked); var producer = producer(bootstrap, 30)) {
+        try (var lines = append(acked);
+                var producer = producer(bootstrap, 30)) {
             for (int i = 0; i < count; i++) {
                 var value = new byte[VALUE_BYTES];
                 random.nextBytes(value);
                 var at = timestampMs < 0 ? null : timestampMs;
-                var metadata = producer.send(new ProducerRecord<>(topic, 0, at, null, value)).get();
+                var metadata = producer.send(new ProducerRecord<>(topic, 0, at, null, value))
+                        .get();
                 appendLine(lines, topic, metadata.partition(), metadata.offset(), value);
             }
             return print(count + " acknowledged");
@@ -161,7 +181,8 @@ class Workload {
     private static boolean start(String bootstrap, String topic) {
         try (var consumer = consumer(bootstrap)) {
             var partition = new TopicPartition(topic, 0);
-            return print(Long.toString(consumer.beginningOffsets(List.of(partition)).get(partition)));
+            return print(
+                    Long.toString(consumer.beginningOffsets(List.of(partition)).get(partition)));
         }
     }
 
@@ -185,8 +206,15 @@ class Workload {
     }
 
     private static KafkaConsumer<byte[], byte[]> consumer(String bootstrap) {
-        Map<String, Object> config = Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "none",
-                "group.id", "g", "enable.auto.commit", false);
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers",
+                bootstrap,
+                "auto.offset.reset",
+                "none",
+                "group.id",
+                "g",
+                "enable.auto.commit",
+                false);
         var bytes = new ByteArrayDeserializer();
         return new KafkaConsumer<>(config, bytes, bytes);
     }
@@ -197,7 +225,8 @@ class Workload {
             for (var line : Files.readAllLines(Path.of(list), StandardCharsets.UTF_8)) {
                 var fields = line.split(" ", -1);
                 if (fields.length != 4) continue; // the writer was killed within a line
-                expected.computeIfAbsent(new TopicPartition(fields[0], Integer.parseInt(fields[1])), _ -> new HashMap<>())
+                expected.computeIfAbsent(
+                                new TopicPartition(fields[0], Integer.parseInt(fields[1])), _ -> new HashMap<>())
                         .put(Long.parseLong(fields[2]), fields[3]);
             }
         }

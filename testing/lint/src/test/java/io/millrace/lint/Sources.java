@@ -10,17 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Finds the Java files of the modules of this checkout.
+/// Finds the Java files of this checkout.
 final class Sources {
 
     private static final Path CHECKOUT = Path.of("../..").toAbsolutePath().normalize();
 
     private Sources() {}
 
-    /// All files below the `src` folders, sorted.
+    /// All files, also the programs that run from their source file; sorted.
     static List<Path> all() throws IOException {
         var files = new TreeSet<Path>();
-        for (var top : List.of("modules", "testing", "dist")) {
+        for (var top : List.of("modules", "testing", "dist", "bench", "examples")) {
             Files.walkFileTree(CHECKOUT.resolve(top), new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
@@ -30,7 +30,7 @@ final class Sources {
 
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    if (name(file).matches(".*/src/.*\\.java")) files.add(file);
+                    if (file.toString().endsWith(".java")) files.add(file);
                     return FileVisitResult.CONTINUE;
                 }
             });
