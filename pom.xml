@@ -70,15 +70,18 @@
     <!-- The quick tier of tests; the profiles full and nightly are the others (HACKING.md). -->
     <tests.tier>quick</tests.tier>
     <excludedGroups>full | nightly</excludedGroups>
-    <sim.seeds.percent>10</sim.seeds.percent>
+    <seeds.percent>10</seeds.percent>
     <!-- Most test JVMs run for seconds: optimising their code takes longer than it saves. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms400m</argLine>
+    <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
+    <!-- Huge pages save a quarter of the time on a virtual machine. Only Linux knows the option. -->
+    <argLine>-XX:+UseSerialGC -Xms400m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>json</artifactId><version>${project.version}</version></dependency>
@@ -179,8 +182,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g</argLine>
+          <argLine>@{argLine} ${tests.jit} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <systemPropertyVariables><seeds.percent>${seeds.percent}</seeds.percent></systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -190,7 +194,12 @@
         <version>3.11.0</version>
         <configuration>
           <java>
-            <includes><include>src/**/*.java</include></includes>
+            <includes>
+              <include>src/**/*.java</include>
+              <include>examples/*.java</include>
+              <include>bench/**/*.java</include>
+              <include>testing/system-tests/*.java</include>
+            </includes>
             <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
             <removeUnusedImports/>
           </java>
@@ -206,7 +215,7 @@
       <properties>
         <tests.tier>full</tests.tier>
         <excludedGroups>nightly</excludedGroups>
-        <sim.seeds.percent>30</sim.seeds.percent>
+        <seeds.percent>30</seeds.percent>
       </properties>
       <modules><module>testing/lint</module></modules>
     </profile>
@@ -216,7 +225,8 @@
       <properties>
         <tests.tier>nightly</tests.tier>
         <excludedGroups></excludedGroups>
-        <sim.seeds.percent>300</sim.seeds.percent>
+        <seeds.percent>300</seeds.percent>
+        <tests.jit></tests.jit>
       </properties>
       <modules><module>testing/lint</module></modules>
     </profile>
@@ -227,11 +237,34 @@
       <properties><maven.test.skip>true</maven.test.skip></properties>
     </profile>
     <profile>
-      <!-- Maven on another JDK starts javac 25 for each module. Such a run is short, so optimising does not pay. -->
+      <!-- Maven on another JDK starts javac 25 for each module. Such a run is short, so optimising does not pay, and a
+           start-up cache halves its time. -->
       <id>forked-compiler</id>
       <activation><jdk>!25</jdk></activation>
+      <properties><javac.cache>${maven.multiModuleProjectDirectory}/target/javac.aot</javac.cache></properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javac-cache</id>
+                <inherited>false</inherited>
+                <phase>generate-sources</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>javac</executable>
+                  <outputFile>${project.build.directory}/javac-cache.log</outputFile>
+                  <commandlineArgs>
+                    -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC "-J-XX:AOTCacheOutput=${javac.cache}"
+                    --release 25 -Xlint:all -proc:none -cp %classpath -sourcepath dist/src/main/java
+                    -d target/javac-training dist/src/main/java/io/millrace/dist/SourceBuild.java
+                  </commandlineArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
@@ -239,6 +272,10 @@
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-Xms400m</arg>
+                <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+                <arg>-J-XX:+UseTransparentHugePages</arg>
+                <arg>-J-XX:AOTCache=${javac.cache}</arg>
+                <arg>-J-Xlog:disable</arg>
               </compilerArgs>
             </configuration>
           </plugin>

@@ -11,14 +11,11 @@
   </parent>
   <artifactId>coordinator</artifactId>
   <description>Group and transaction coordinators, as state machines.</description>
-  <properties>
-    <!-- Randomised tests run for long enough to gain from optimised code. -->
-    <argLine>-XX:+UseSerialGC -Xms400m</argLine>
-  </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
     <!-- Kafka's own assignors, to compare ours with; no part of the product. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-group-coordinator</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

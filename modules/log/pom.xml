@@ -12,8 +12,8 @@
   <artifactId>log</artifactId>
   <description>The book of one partition.</description>
   <properties>
-    <!-- Randomised tests run for long enough to gain from optimised code. -->
-    <argLine>-XX:+UseSerialGC -Xms400m</argLine>
+    <!-- The crash tests run for long enough to gain from optimised code. -->
+    <tests.jit></tests.jit>
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
@@ -29,5 +29,6 @@
     <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId><scope>test</scope></dependency>
     <!-- Kafka's own readers of the files we write: the tests compare. -->
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-storage</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -11,12 +11,9 @@
   </parent>
   <artifactId>metadata</artifactId>
   <description>Cluster metadata as an immutable image, and the controller's decisions.</description>
-  <properties>
-    <!-- Randomised tests run for long enough to gain from optimised code. -->
-    <argLine>-XX:+UseSerialGC -Xms400m</argLine>
-  </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
 </project>

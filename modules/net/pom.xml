@@ -11,6 +11,10 @@
   </parent>
   <artifactId>net</artifactId>
   <description>Event loops, timers, TCP connections and frames.</description>
+  <properties>
+    <!-- Only optimised code uses the processor's instructions for TLS. -->
+    <tests.jit></tests.jit>
+  </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>certificate</artifactId></dependency>

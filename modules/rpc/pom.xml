@@ -11,6 +11,10 @@
   </parent>
   <artifactId>rpc</artifactId>
   <description>Requests between nodes: client and server.</description>
+  <properties>
+    <!-- Only optimised code uses the processor's instructions for TLS. -->
+    <tests.jit></tests.jit>
+  </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>config</artifactId></dependency>

@@ -236,7 +236,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <includes><include>**/*Scenario.java</include></includes>
-          <argLine>@{argLine} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m</argLine>
+          <argLine>@{argLine} ${tests.jit} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx512m</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <acceptance.peer>${acceptance.peer}</acceptance.peer>

@@ -13,7 +13,7 @@
   <description>Checks the sources of all modules with Error Prone, NullAway and the formatter.</description>
   <properties>
     <argLine>
-      -XX:+UseSerialGC -Xms2g -Xmx3g
+      -XX:+UseSerialGC -Xms3g -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
       --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
       --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
       --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED

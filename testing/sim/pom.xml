@@ -13,7 +13,8 @@
   <description>Deterministic simulation tests: simulated disk, event loop, network and clock, and scenarios that inject faults.</description>
   <properties>
     <!-- A simulated run allocates a gigabyte, nearly all of it short-lived. -->
-    <argLine>-XX:+UseSerialGC -Xmn640m</argLine>
+    <argLine>-XX:+UseSerialGC -Xms1g -Xmn640m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
+    <tests.jit></tests.jit>
   </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
@@ -37,17 +38,6 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- The contract tests of the metadata log. -->
     <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <sim.seeds.percent>${sim.seeds.percent}</sim.seeds.percent>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

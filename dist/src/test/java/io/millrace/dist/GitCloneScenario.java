@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// The first commands of the README in a clone of the repository.
 @Tag("nightly")
+@Isolated
 class GitCloneScenario {
 
     @Test

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,9 @@ class ModuleDependencyTest {
             .toAbsolutePath()
             .resolveSibling(".")
             .normalize();
+
+    /// Reading all classes takes seconds, so the tests share the result.
+    private static final Map<Path, List<ClassReferences>> CLASSES_BY_MODULE = new HashMap<>();
 
     @TempDir
     Path scratch;
@@ -333,7 +337,12 @@ class ModuleDependencyTest {
     }
 
     private static List<ClassReferences> classesIn(Path module) throws IOException {
-        return classFilesIn(module).stream().map(ClassReferences::of).toList();
+        var classes = CLASSES_BY_MODULE.get(module);
+        if (classes == null) {
+            classes = classFilesIn(module).stream().map(ClassReferences::of).toList();
+            CLASSES_BY_MODULE.put(module, classes);
+        }
+        return classes;
     }
 
     /// Every compiled class of the modules.

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /// Builds the packages, installs each as people do, and runs the main job of the README with it: start a node, produce
 /// a record, consume it. The files in `deploy` run clusters of the container image.
 @Tag("nightly")
+@Isolated
 class PackagesScenario {
 
     private static final String VERSION = System.getProperty("dist.version", "");

@@ -8,6 +8,7 @@ import io.millrace.disk.CrashingDisk;
 import io.millrace.log.CompactionFixture.Form;
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Random;
@@ -92,7 +93,7 @@ class CompactionCrashTest {
         var expected = uninterrupted.records();
         assertEquals(List.of("1:b=1", "9:e=2", "11:d=2", "12:f=2", "13:a=3", "14:g=1", "15:h=1"), expected);
         for (int crashAt = 0; crashAt < changes; crashAt++) {
-            for (int round = 0; round < 6; round++) crash(crashAt, round == 0 ? null : random, expected);
+            for (int round = 0; round <= Seeds.count(5); round++) crash(crashAt, round == 0 ? null : random, expected);
         }
     }
 

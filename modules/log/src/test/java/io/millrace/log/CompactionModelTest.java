@@ -9,6 +9,7 @@ import io.millrace.log.CompactionFixture.Form;
 import io.millrace.log.compaction.CleaningResult;
 import io.millrace.log.compaction.CleaningResult.Outcome;
 import io.millrace.log.producer.ProducerStateTable;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +44,7 @@ class CompactionModelTest {
         if (given != null) return List.of(given);
         var random = new Random();
         var seeds = new ArrayList<>(List.of(1L, 2L, 3L));
-        for (int i = 0; i < Integer.getInteger("millrace.seeds", 20); i++) seeds.add(random.nextLong());
+        for (int i = 0; i < Integer.getInteger("millrace.seeds", Seeds.count(20)); i++) seeds.add(random.nextLong());
         return seeds;
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import io.millrace.model.record.RecordBatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,7 +35,7 @@ class LogModelTest {
         if (given != null) return List.of(given);
         var random = new Random();
         var seeds = new ArrayList<>(List.of(1L, 2L, 3L));
-        for (int i = 0; i < 20; i++) seeds.add(random.nextLong());
+        for (int i = 0; i < Seeds.count(20); i++) seeds.add(random.nextLong());
         return seeds;
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.disk.CrashingDisk;
 import io.millrace.log.quarantine.QuarantineFiles;
 import io.millrace.log.scrub.LogScrubber;
+import io.millrace.model.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -72,7 +73,8 @@ class ScrubCrashTest {
             uninterrupted.log().check(DAMAGED.toArray(Integer[]::new));
             assertTrue(changes > 30, "changes: " + changes);
             for (int crashAt = 0; crashAt < changes; crashAt++) {
-                for (int round = 0; round < 3; round++) crash(damagedByte, crashAt, round == 0 ? null : random);
+                for (int round = 0; round <= Seeds.count(2); round++)
+                    crash(damagedByte, crashAt, round == 0 ? null : random);
             }
         }
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.log.index.AbortedTransaction;
+import io.millrace.model.Seeds;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -44,7 +45,7 @@ class TransactionsModelTest {
         if (given != null) return List.of(given);
         var random = new Random();
         var seeds = new ArrayList<>(List.of(1L, 2L, 3L));
-        for (int i = 0; i < 20; i++) seeds.add(random.nextLong());
+        for (int i = 0; i < Seeds.count(20); i++) seeds.add(random.nextLong());
         return seeds;
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.logdir.LogFileNames;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,7 +163,7 @@ class UptimeRetentionTest {
     void noSegmentIsDeletedTooEarly() throws IOException {
         long seed = new Random().nextLong();
         System.out.println("seed " + seed);
-        for (int round = 0; round < 300; round++) noSegmentIsDeletedTooEarly(seed + round);
+        for (int round = 0; round < Seeds.count(300); round++) noSegmentIsDeletedTooEarly(seed + round);
     }
 
     private static void noSegmentIsDeletedTooEarly(long seed) throws IOException {

@@ -35,12 +35,14 @@ import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A user gets rights from `kafka-acls.sh` and from `millrace acl`, uses them with the Java client, and loses
 /// them.
 @MillraceOnly("the settings file is for one process without a controller listener")
+@Tag("full")
 class AccessScenario {
 
     private static final Duration REVOKED_WITHIN = Duration.ofSeconds(5);

@@ -45,6 +45,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Tests the admin APIs for topics, configs, records, log directories and the cluster. [GroupAdminScenario] covers
 /// groups.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class AdminScenario {
 
     @Test

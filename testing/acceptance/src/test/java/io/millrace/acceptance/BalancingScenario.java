@@ -9,10 +9,12 @@ import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// An operator who has turned balancing off changes the copies of a topic, balances once, and replaces a node.
 @MillraceOnly("Kafka has none of these commands")
+@Tag("full")
 class BalancingScenario {
 
     private static final String TOPIC = "orders";

@@ -9,6 +9,7 @@ import io.millrace.cli.ViewCommandSteps;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /// Runs the command tests of the module `cli` against the broker.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class CliCommandsScenario {
 
     private record Command(String name, Executable test) {}

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.ClusterCommandSteps;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the cluster tests of the module `cli` against a three-node cluster whose nodes are killed and restarted.
 @MillraceOnly("Kafka has neither millrace dev nor these commands")
+@Tag("full")
 class ClusterCliScenario {
 
     @Test

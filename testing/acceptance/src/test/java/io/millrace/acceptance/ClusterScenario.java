@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Real clients produce to three nodes while nodes are killed, restarted and drained. No acknowledged record is
@@ -36,6 +37,7 @@ class ClusterScenario {
     }
 
     @Test
+    @Tag("full")
     void aRollingRestartCausesNoProducerError() {
         try (var cluster = DevCluster.start(3)) {
             create(cluster);
@@ -54,6 +56,7 @@ class ClusterScenario {
     }
 
     @Test
+    @Tag("full")
     void drainingNodesCausesNoProducerError() {
         try (var cluster = DevCluster.start(3)) {
             create(cluster);
@@ -74,6 +77,7 @@ class ClusterScenario {
     }
 
     @Test
+    @Tag("full")
     void topicsAreCreatedAndRecordsProducedAfterTheControllerIsKilled() {
         try (var cluster = DevCluster.start(3)) {
             create(cluster);

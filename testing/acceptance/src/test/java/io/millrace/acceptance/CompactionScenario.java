@@ -24,9 +24,11 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compacted topics keep the last value of every key, and get smaller.
+@Tag("full")
 class CompactionScenario {
 
     private static final Map<String, String> FREQUENT_COMPACTION = Map.of(

@@ -32,6 +32,7 @@ import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Sends the queries with which consoles and Kafka's command line tools begin, to a broker without access control,
 /// quotas and reassignments. They learn that there is nothing, and do not fail.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class ConsoleQueriesScenario {
 
     @Test

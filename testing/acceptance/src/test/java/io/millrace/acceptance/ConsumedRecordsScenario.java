@@ -17,11 +17,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Records of topics with `retention.consumers` are deleted soon after the last of these groups has consumed
 /// them, and never before.
 @MillraceOnly("Kafka has no such setting")
+@Tag("full")
 class ConsumedRecordsScenario {
 
     private static final int PARTITIONS = 2;

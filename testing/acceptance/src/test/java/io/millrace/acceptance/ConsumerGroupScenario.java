@@ -17,6 +17,7 @@ import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// Tests groups of the consumer protocol (`group.protocol=consumer`, KIP-848), whose members are processes that
 /// join, leave and are killed.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class ConsumerGroupScenario {
 
     private static final int PARTITIONS = 6;

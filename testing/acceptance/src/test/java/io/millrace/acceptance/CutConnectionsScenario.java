@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The second listener of the broker advertises the address of the [FaultyProxy], so its clients connect through
 /// that proxy.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class CutConnectionsScenario {
 
     private static final int RECORDS = 20_000;
@@ -81,7 +82,6 @@ class CutConnectionsScenario {
     }
 
     @Test
-    @Tag("full")
     void librdkafka(@TempDir Path directory) throws Exception {
         var topic = TestTopics.create(broker, "cut-kcat", 4);
         int before = cutter.cuts();

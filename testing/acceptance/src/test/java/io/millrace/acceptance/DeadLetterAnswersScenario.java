@@ -20,10 +20,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares `millrace dlq` with the REST API: both must do the same with the same dead letters.
 @MillraceOnly("Kafka has no REST API")
+@Tag("full")
 class DeadLetterAnswersScenario {
 
     /// What both say about a redrive, with the names of the REST API first.

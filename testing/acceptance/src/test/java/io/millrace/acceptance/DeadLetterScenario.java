@@ -18,10 +18,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the dead letters of share groups (KIP-1191) with Kafka's KafkaShareConsumer.
 @MillraceOnly("Kafka writes dead letters only if each group is configured for it")
+@Tag("full")
 class DeadLetterScenario {
 
     private static final int RECORDS = 2_000;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests delayed records with Kafka's consumers, and a broker that is killed.
 @MillraceOnly("Kafka has no delayed records")
+@Tag("full")
 class DelayedRecordsScenario {
 
     private static final int RECORDS = 3_000;
@@ -53,14 +54,12 @@ class DelayedRecordsScenario {
 
     /// Where all records of a batch are delayed, the log has offsets without records.
     @Test
-    @Tag("full")
     void kafkaJsGetsPastDelayedRecords() {
         readsPastDelayedRecords(arguments ->
                 ClientPrograms.node("delayed_client.js", arguments, Map.of("KAFKAJS_NO_PARTITIONER_WARNING", "1")));
     }
 
     @Test
-    @Tag("full")
     void librdkafkaGetsPastDelayedRecords() {
         readsPastDelayedRecords(arguments -> ClientPrograms.librdkafka("delayed_client.py", arguments));
     }

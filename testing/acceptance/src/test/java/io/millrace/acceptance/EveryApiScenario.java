@@ -22,11 +22,13 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// Sends minimal, random and corrupted requests for every API version that the broker advertises.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class EveryApiScenario {
 
     /// The APIs that clients and tools need.

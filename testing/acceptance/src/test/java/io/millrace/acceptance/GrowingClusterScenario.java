@@ -9,10 +9,12 @@ import java.util.Objects;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A cluster that was begun with one node: when others join, everything gets copies on them without a command.
 @MillraceOnly("Kafka does not move partitions by itself")
+@Tag("full")
 class GrowingClusterScenario {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

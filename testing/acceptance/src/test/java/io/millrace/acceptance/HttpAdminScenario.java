@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.StringJoiner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests topics, nodes and the state of the cluster over HTTP.
 @MillraceOnly("Kafka has no HTTP port")
+@Tag("full")
 class HttpAdminScenario {
 
     @TempDir

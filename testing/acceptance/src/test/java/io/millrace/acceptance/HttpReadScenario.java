@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -149,6 +150,7 @@ class HttpReadScenario {
     /// As behind a load balancer: every request goes to another node, also those for partitions that it does not
     /// lead.
     @Test
+    @Tag("full")
     void aMemberMovesToTheNodeThatIsPolled() {
         try (var cluster = DevCluster.start(2)) {
             var messages = "/api/v1/topics/balanced/messages";

@@ -16,12 +16,14 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.StringJoiner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Tests the search for messages over HTTP.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
+@Tag("full")
 class HttpSearchScenario {
 
     private static final int IN_BUSY_PARTITION = 450;

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Map;
 import java.util.StringJoiner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests users, ACLs and offset resets over HTTP.
 @MillraceOnly("Kafka has no HTTP port")
+@Tag("full")
 class HttpUsersScenario {
 
     private static final Map<String, String> SETTINGS = Map.of(

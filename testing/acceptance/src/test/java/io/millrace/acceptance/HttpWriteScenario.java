@@ -12,10 +12,12 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests writing over HTTP, with and without an `Idempotency-Key`.
 @MillraceOnly("Kafka has no HTTP port")
+@Tag("full")
 class HttpWriteScenario {
 
     private static final String PATH = "topics/orders/messages";

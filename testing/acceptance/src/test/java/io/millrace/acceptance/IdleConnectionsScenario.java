@@ -27,12 +27,14 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Ten thousand connections whose clients never log in, on listeners with and without TLS. They send nothing, the
 /// beginning of a request, the beginning of a TLS handshake, or noise.
 @MillraceOnly("the settings file is for one process without a controller listener")
+@Tag("full")
 class IdleConnectionsScenario {
 
     private static final int CONNECTIONS = 10_000;

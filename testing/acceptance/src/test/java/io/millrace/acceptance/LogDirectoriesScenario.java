@@ -13,10 +13,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A broker has two log directories, and a client moves a partition between them.
 @MillraceOnly("ApacheKafka.java starts Kafka with one directory")
+@Tag("full")
 class LogDirectoriesScenario {
 
     private static final int RECORDS = 2_000;

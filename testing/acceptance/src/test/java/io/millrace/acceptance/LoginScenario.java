@@ -26,12 +26,14 @@ import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnsupportedByAuthenticationException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients log in as users, which are created with Kafka's Admin client over a listener that only this machine can
 /// reach.
 @MillraceOnly("the settings file is for one process without a controller listener")
+@Tag("full")
 class LoginScenario {
 
     private static final String TOPIC = "orders";

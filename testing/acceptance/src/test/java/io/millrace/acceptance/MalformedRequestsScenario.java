@@ -25,6 +25,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.TestInstance;
 /// Sends malformed and oversized requests. The broker closes their connection, serves all others, and uses little
 /// memory.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class MalformedRequestsScenario {
 
     private static final int MIB = 1 << 20;

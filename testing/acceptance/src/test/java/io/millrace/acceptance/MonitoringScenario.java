@@ -25,12 +25,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Tests the HTTP endpoint for operators: health checks, and metrics that reflect the requests of clients.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no HTTP port")
+@Tag("full")
 class MonitoringScenario {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();

@@ -23,11 +23,13 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// Quotas set with Kafka's own tools slow down the clients that they are for, and nobody else.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class QuotaScenario {
 
     private static final int VALUE_BYTES = 100_000;

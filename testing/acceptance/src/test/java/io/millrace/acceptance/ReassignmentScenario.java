@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kafka's `kafka-reassign-partitions` moves partitions while a client produces to them, and a node that gets them
 /// is killed meanwhile. No acknowledged record is lost.
 @MillraceOnly("Kafka has no millrace dev")
+@Tag("full")
 class ReassignmentScenario {
 
     private static final String TOPIC = "orders";

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +143,7 @@ class ReleasedDataScenario {
     /// The cluster stays at the feature level of the released version until it is raised. Everything can be read
     /// before and after that, and through any node.
     @Test
+    @Tag("full")
     void aNewerNodeJoinsAndTheClusterIsUpgraded() throws IOException {
         var expected = Files.readAllLines(RELEASED.resolve("9677a8e/expected.json"));
         try (var broker = BrokerProcess.startWithData(RELEASED.resolve("9677a8e/stopped.tar.gz"), Map.of())) {

@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Restarts members of a group of fifty one after the other, as in a rolling upgrade of an application, while
 /// records are produced.
+@Tag("full")
 class RollingScenario {
 
     private static final int MEMBERS = 50;

@@ -14,10 +14,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Registers schemas at all nodes of a cluster, and kills the node that appends them.
 @MillraceOnly("Kafka has no schema registry")
+@Tag("full")
 class SchemaClusterScenario {
 
     private static final int NODES = 3;

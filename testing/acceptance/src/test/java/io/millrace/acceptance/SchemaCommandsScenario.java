@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `millrace schema`, `produce --schema`, and `consume --decode`.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no schema registry")
+@Tag("full")
 class SchemaCommandsScenario {
 
     private static final String ORDER =

@@ -11,10 +11,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Starts the schema registry on a topic that Confluent's registry has written, in several versions over the years.
 @MillraceOnly("Kafka has no schema registry")
+@Tag("full")
 class SchemaTakeoverScenario {
 
     /// Key and value of each record. The oldest versions wrote the members in another order, and other magic numbers.

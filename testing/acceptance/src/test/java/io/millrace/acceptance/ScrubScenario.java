@@ -27,10 +27,12 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The background scrub finds a changed byte in a closed segment of a running broker, and quarantines its batch.
 @MillraceOnly("Kafka does not verify old segments")
+@Tag("full")
 class ScrubScenario {
 
     private static final int RECORDS = 4_000;

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -115,6 +116,7 @@ class ShareConsumerScenario {
 
     /// The lock of the records expires while their member does not poll.
     @Test
+    @Tag("full")
     void theRecordsOfASlowMemberGoToAnother() {
         var topic = TestTopics.create(broker, "orphans", 1);
         var group = group();
@@ -135,6 +137,7 @@ class ShareConsumerScenario {
 
     /// The group begins with new records, but this one is older than the assignment of its partition.
     @Test
+    @Tag("full")
     void anAddedPartitionIsReadFromItsFirstRecord() {
         var topic = TestTopics.create(broker, "growing", 1);
         try (var member = member(TestTopics.uniqueName("workers"), topic);
@@ -158,6 +161,7 @@ class ShareConsumerScenario {
 
     /// The group begins with new records, and this one is older than the assignment of its topic.
     @Test
+    @Tag("full")
     void aTopicThatIsCreatedAfterTheSubscriptionIsReadFromItsFirstRecord() {
         var topic = TestTopics.uniqueName("later");
         try (var member = member(TestTopics.uniqueName("workers"), topic)) {
@@ -174,6 +178,7 @@ class ShareConsumerScenario {
 
     /// Its connection breaks, which releases its records. Their locks would last for an hour.
     @Test
+    @Tag("full")
     void theRecordsOfAKilledMemberGoToTheOthers() {
         var topic = TestTopics.create(broker, "crashes", 1);
         var group = group();
@@ -197,6 +202,7 @@ class ShareConsumerScenario {
 
     /// A record that takes longer than its lock lasts is not delivered to another member.
     @Test
+    @Tag("full")
     void aRenewedRecordStaysWithItsMember() {
         var topic = TestTopics.create(broker, "long-tasks", 1);
         var group = group();

@@ -23,10 +23,12 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a share group loses nothing, and gets nothing again that it has acknowledged, while nodes are
 /// killed. Each node leads partitions of the topic, and coordinates the state of others.
+@Tag("full")
 class ShareFailoverScenario {
 
     private static final int PARTITIONS = 6;

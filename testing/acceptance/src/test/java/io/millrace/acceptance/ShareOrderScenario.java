@@ -14,6 +14,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /// Tests what share groups can do here and not with Kafka: order by key, priorities, times to live, pauses between
 /// deliveries, and dead letters with the whole record.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class ShareOrderScenario {
 
     private static BrokerProcess broker;

@@ -10,12 +10,14 @@ import java.util.TreeSet;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Kafka's KafkaShareConsumer consumes a view.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no views")
+@Tag("full")
 class ShareViewScenario {
 
     private static final int PER_CODEC = 900;

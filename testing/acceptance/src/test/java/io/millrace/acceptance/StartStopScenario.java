@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests starting, stopping and killing the broker process, its startup output, and the errors of `millrace
 /// start`.
+@Tag("full")
 class StartStopScenario {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Kafka clients use a listener with TLS, and its certificate is renewed while they do.
 @MillraceOnly("the settings file is for one process without a controller listener")
+@Tag("full")
 class TlsScenario {
 
     private static final int RECORDS = 2_000;
@@ -44,7 +45,6 @@ class TlsScenario {
     private Path directory;
 
     @Test
-    @Tag("full")
     void javaAndLibrdkafkaClientsUseEachVersionOfTls() throws Exception {
         createCertificate("server");
         var address = "127.0.0.1:" + Ports.free();

@@ -35,11 +35,13 @@ import org.apache.kafka.common.errors.InvalidRegularExpression;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Tests listing, describing, fencing and aborting transactions with the admin client.
 @ExtendWith(SharedBroker.class)
+@Tag("full")
 class TransactionAdminScenario {
 
     @Test

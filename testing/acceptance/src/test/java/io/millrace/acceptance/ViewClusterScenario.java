@@ -16,10 +16,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Consumers of a view in a cluster: one reads from the leader, and one from a follower in its rack.
 @MillraceOnly("Kafka has no views")
+@Tag("full")
 class ViewClusterScenario {
 
     private static final TopicPartition VIEW = new TopicPartition("orders.even", 0);

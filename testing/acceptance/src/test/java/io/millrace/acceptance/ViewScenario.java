@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Unmodified clients read a view: a topic with some of the records of another one.
 @ExtendWith(SharedBroker.class)
 @MillraceOnly("Kafka has no views")
+@Tag("full")
 class ViewScenario {
 
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
@@ -196,7 +197,6 @@ class ViewScenario {
     }
 
     @Test
-    @Tag("full")
     void librdkafkaReadsTheMatchingRecords(BrokerProcess broker) throws Exception {
         var orders = create(broker);
         produce(broker, orders);
@@ -213,7 +213,6 @@ class ViewScenario {
 
     /// Without the codec packages of KafkaJS.
     @Test
-    @Tag("full")
     void kafkaJsReadsTheMatchingRecords(BrokerProcess broker) throws Exception {
         var orders = create(broker);
         produce(broker, orders, List.of("none", "gzip"));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.coordinator.assign.GroupSpec.Member;
 import io.millrace.coordinator.assign.GroupSpec.Topic;
+import io.millrace.model.Seeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,7 @@ class SimpleAssignorTest {
     /// equal subscriptions, repeating the assignment moves nothing.
     @Test
     void anyGroupGetsAWholeAssignmentWithFewChanges() {
-        for (int run = 0; run < 300; run++) {
+        for (int run = 0; run < Seeds.count(300); run++) {
             boolean isEqual = random.nextBoolean();
             var members = new TreeMap<String, Member>();
             var topics = new TreeMap<>(

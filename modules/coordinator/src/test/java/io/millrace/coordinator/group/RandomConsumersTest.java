@@ -10,6 +10,7 @@ import io.millrace.coordinator.group.state.GroupRecord;
 import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.ConsumersDescribed;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.model.Seeds;
 import io.millrace.model.statemachine.Effect.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /// And when all clients follow the protocol, every partition has an owner within a few rounds (G4).
 class RandomConsumersTest {
 
-    private static final int RUNS = 300;
+    private static final int RUNS = Seeds.count(300);
     private static final int STEPS = 300;
     private static final List<String> TOPICS = List.of("orders", "bills", "offers", "logs");
 

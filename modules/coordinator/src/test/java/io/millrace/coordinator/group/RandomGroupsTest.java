@@ -10,6 +10,7 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Described;
 import io.millrace.coordinator.group.state.GroupResponse.OffsetsFetched;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.model.Seeds;
 import io.millrace.model.statemachine.Effect.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 /// (G4), and when all have left, the group has no members.
 class RandomGroupsTest {
 
-    private static final int RUNS = 150;
+    private static final int RUNS = Seeds.count(150);
     private static final int STEPS = 400;
 
     @Test

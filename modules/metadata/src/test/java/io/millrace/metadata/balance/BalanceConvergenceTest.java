@@ -3,6 +3,7 @@ package io.millrace.metadata.balance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.Seeds;
 import io.millrace.model.balance.Move;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// Balances random clusters, a few moves at a time as the controller does, until no move is left.
 final class BalanceConvergenceTest {
 
-    private static final int CLUSTERS = 300;
+    private static final int CLUSTERS = Seeds.count(300);
     private static final int MOVES_PER_PLAN = 7;
 
     /// More plans than any of these clusters needs.

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.model.Seeds;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,7 @@ class ClusterSimulationTest {
     @Test
     void everyEligibleLeaderHasAllCommittedRecords() {
         var givenSeed = Long.getLong("metadata.seed");
-        int runs = givenSeed != null ? 1 : Integer.getInteger("metadata.lives", 200);
+        int runs = givenSeed != null ? 1 : Integer.getInteger("metadata.lives", Seeds.count(200));
         var seeds = new Random();
         for (int i = 0; i < runs; i++) {
             long seed = givenSeed != null ? givenSeed : seeds.nextLong();

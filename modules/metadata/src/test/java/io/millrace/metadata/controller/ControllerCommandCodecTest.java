@@ -95,6 +95,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Seeds;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.AclFilter;
@@ -303,7 +304,7 @@ class ControllerCommandCodecTest {
     void randomBytesAreDecodedOrRejected() {
         long seed = new Random().nextLong();
         var random = new Random(seed);
-        for (int round = 0; round < 30_000; round++) {
+        for (int round = 0; round < Seeds.count(30_000); round++) {
             var command = ControllerCommandCodec.encode(COMMANDS.get(random.nextInt(COMMANDS.size())));
             readOrRefused(spoilt(command, random), ControllerCommandCodecTest::decodeCommand, seed);
             var response = ControllerResponseCodec.encode(RESPONSES.get(random.nextInt(RESPONSES.size())));

@@ -30,6 +30,7 @@ import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
+import io.millrace.model.Seeds;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.Operation;
@@ -260,7 +261,7 @@ class MetadataRecordCodecTest {
         var cluster = new RandomCluster(seed);
         for (int i = 0; i < 20; i++) cluster.step();
         var good = MetadataRecordCodec.encode(cluster.history());
-        for (int round = 0; round < 20_000; round++) {
+        for (int round = 0; round < Seeds.count(20_000); round++) {
             byte[] bytes = good.clone();
             if (round % 2 == 0) bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length));
             for (int i = 0; i <= random.nextInt(3) && bytes.length > 0; i++) {

@@ -2,8 +2,8 @@ package io.millrace.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.millrace.model.Seeds;
 import io.millrace.sim.InvariantViolation;
-import io.millrace.sim.Seeds;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

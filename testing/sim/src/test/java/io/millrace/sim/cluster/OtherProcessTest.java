@@ -7,10 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A seed gives the same run in every JVM. Two runs in one JVM do not prove that: the identity hashes of objects
 /// and enums, and the order of `Set.of`, differ only between JVMs.
+@Tag("full")
 class OtherProcessTest {
 
     private static final List<String> SEEDS = List.of("1", "2");

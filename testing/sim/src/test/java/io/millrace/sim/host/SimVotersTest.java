@@ -1,8 +1,8 @@
 package io.millrace.sim.host;
 
+import io.millrace.model.Seeds;
 import io.millrace.quorum.VotersContract;
 import io.millrace.quorum.VotersEnvironment;
-import io.millrace.sim.Seeds;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -2,10 +2,12 @@ package io.millrace.sim.scenario;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Seeds of the cluster simulation with rare combinations of faults, which the few seeds of the other tests miss.
 /// A change of the order of events gives a seed another meaning.
+@Tag("full")
 class ClusterRegressionTest {
 
     @Test

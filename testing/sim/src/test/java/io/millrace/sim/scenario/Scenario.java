@@ -2,8 +2,8 @@ package io.millrace.sim.scenario;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.millrace.model.Seeds;
 import io.millrace.sim.InvariantViolation;
-import io.millrace.sim.Seeds;
 import io.millrace.sim.cluster.ClusterScenario;
 import io.millrace.sim.cluster.ClusterSimulation;
 import java.util.ArrayDeque;

@@ -22,6 +22,7 @@ import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.GroupResponse.ShareGroupDescribed;
 import io.millrace.coordinator.group.state.ShareGroupCommand.ShareGroupHeartbeat;
 import io.millrace.coordinator.group.state.ShareGroupRecord.ShareGroupStatePartitionMetadata;
+import io.millrace.model.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -407,7 +408,7 @@ class ShareGroupTest {
     @Test
     void noPartitionAndNoMemberIsForgotten() {
         long seed = Long.getLong("seed", new Random().nextLong());
-        for (int run = 0; run < 100; run++) {
+        for (int run = 0; run < Seeds.count(100); run++) {
             var random = new Random(seed + run);
             shard = new GroupStateMachineHost();
             cluster = TestClusterView.NOTHING.with("orders", 3);
