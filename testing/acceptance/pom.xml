@@ -244,6 +244,7 @@
             <acceptance.millrace>${acceptance.millrace}</acceptance.millrace>
             <acceptance.target>${project.build.directory}</acceptance.target>
             <tests.tier>${tests.tier}</tests.tier>
+            <tests.jit>${tests.jit}</tests.jit>
           </systemPropertyVariables>
         </configuration>
         <executions>

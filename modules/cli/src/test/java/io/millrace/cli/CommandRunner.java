@@ -2,7 +2,6 @@ package io.millrace.cli;
 
 import io.millrace.cli.command.ExitCode;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -11,10 +10,6 @@ import org.apache.kafka.common.Uuid;
 
 /// Runs commands against one broker, with unique names for topics and groups.
 final class CommandRunner {
-
-    /// The directory for the backups of committed offsets.
-    private static final String STATE =
-            Path.of("target", "state").toAbsolutePath().toString();
 
     private final String bootstrap;
     private final String prefix = "cli-" + Uuid.randomUuid();
@@ -46,7 +41,7 @@ final class CommandRunner {
     }
 
     CliRun run(byte[] input, String... words) {
-        return CliRun.of(Map.of("MILLRACE_BOOTSTRAP", bootstrap, "XDG_STATE_HOME", STATE), input, words);
+        return CliRun.at(bootstrap, input, words);
     }
 
     /// Runs a command with `--json`, and parses its output.

@@ -293,12 +293,9 @@ class AccessScenario {
 
     /// Returns what it prints.
     private String millrace(String bootstrap, int exitCode, String... arguments) {
-        var command = new ArrayList<>(List.of(Millrace.launcher().toString()));
-        command.addAll(List.of(arguments));
-        command.addAll(List.of("--bootstrap", bootstrap));
-        try (var process = ChildProcess.start("millrace", directory, command, new Millrace().environment())) {
-            assertEquals(exitCode, process.awaitExit(Await.DEFAULT_TIMEOUT), process.transcript());
-            return String.join("\n", process.lines());
-        }
+        return CliRun.at(bootstrap, new byte[0], arguments)
+                .exits(exitCode)
+                .out()
+                .stripTrailing();
     }
 }

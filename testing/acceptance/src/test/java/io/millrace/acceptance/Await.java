@@ -1,5 +1,7 @@
 package io.millrace.acceptance;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -10,7 +12,9 @@ final class Await {
     /// The default timeout, long enough for a machine under load.
     static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
 
-    private static final long POLL_INTERVAL_NS = 10_000_000;
+    private static final long MIN_PAUSE_NS = 10_000_000;
+    private static final long MAX_PAUSE_NS = 300_000_000;
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private Await() {}
 
@@ -32,6 +36,7 @@ final class Await {
     static <T> T value(String what, Duration atMost, Probe<Optional<T>> probe) {
         long deadlineNs = System.nanoTime() + atMost.toNanos();
         while (true) {
+            long cpuBeforeNs = THREADS.getCurrentThreadCpuTime();
             Optional<T> found;
             try {
                 found = probe.get();
@@ -43,7 +48,9 @@ final class Await {
             if (found.isPresent()) return found.get();
             if (System.nanoTime() - deadlineNs > 0)
                 throw new AssertionError("timed out after " + atMost + " waiting for " + what);
-            LockSupport.parkNanos(POLL_INTERVAL_NS);
+            // An expensive probe runs less often, so that it leaves the processor to what it waits for.
+            long cpuNs = THREADS.getCurrentThreadCpuTime() - cpuBeforeNs;
+            LockSupport.parkNanos(Math.clamp(20 * cpuNs, MIN_PAUSE_NS, MAX_PAUSE_NS));
         }
     }
 }

@@ -46,7 +46,7 @@ final class DevCluster implements AutoCloseable {
                 home.toString(),
                 "--port",
                 "" + port);
-        devProcess = ChildProcess.start("cluster " + port, home, command, Map.of("MILLRACE_AOT_AFTER", "3600"));
+        devProcess = ChildProcess.start("cluster " + port, home, command, new Millrace().environment());
     }
 
     /// Returns when clients can connect to all nodes, and any one of them may be killed.
@@ -126,7 +126,7 @@ final class DevCluster implements AutoCloseable {
         var command = new ArrayList<>(List.of(printed.substring(prefix.length()).split(" ", -1)));
         command.set(0, Millrace.launcher().toString()); // the printed path may be relative to another directory
         command.addAll(List.of(options));
-        restarted.put(node, ChildProcess.start("node " + node, home, command));
+        restarted.put(node, ChildProcess.start("node " + node, home, command, new Millrace().environment()));
     }
 
     /// Starts one more node with the command that `millrace cluster invite` prints.
@@ -142,7 +142,7 @@ final class DevCluster implements AutoCloseable {
             var command = new ArrayList<>(List.of(printed));
             command.set(0, Millrace.launcher().toString()); // the printed path may be relative to another directory
             int id = processes.size() + joinedAddresses.size() + 1;
-            var node = ChildProcess.start("node " + id, home, command);
+            var node = ChildProcess.start("node " + id, home, command, new Millrace().environment());
             restarted.put(id, node);
             node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("is ready")));
             joinedAddresses.add(command.get(command.indexOf("--listen") + 1));

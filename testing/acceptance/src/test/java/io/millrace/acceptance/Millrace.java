@@ -1,5 +1,6 @@
 package io.millrace.acceptance;
 
+import io.millrace.cli.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,9 @@ import java.util.Map;
 
 /// Starts Millrace as users do, with the launcher of the unpacked distribution.
 record Millrace() implements BrokerKind {
+
+    /// Most nodes run for seconds: optimising their code takes longer than it saves. The nightly tier optimises it.
+    private static final String JIT = System.getProperty("tests.jit", "");
 
     /// `bin/millrace` of the distribution, or of a source checkout.
     static Path launcher() {
@@ -29,7 +33,7 @@ record Millrace() implements BrokerKind {
     static ChildProcess start(Path directory, String settings, String options) throws IOException {
         var file = Files.writeString(directory.resolve("server.properties"), settings);
         var environment = new HashMap<>(new Millrace().environment());
-        environment.put("MILLRACE_JVM_OPTS", options);
+        environment.put("MILLRACE_JVM_OPTS", JIT + " " + options);
         var command = List.of(launcher().toString(), "start", "--config", file.toString());
         var node = ChildProcess.start("millrace start", directory, command, environment);
         node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
@@ -37,15 +41,9 @@ record Millrace() implements BrokerKind {
     }
 
     /// Runs a command with the cluster at `bootstrap`, which must succeed. Returns the lines of its output.
+    /// It runs in this JVM, which saves a second; [CommandLineScenario] runs commands with the launcher.
     static List<String> run(String bootstrap, String... arguments) {
-        var command = new ArrayList<>(List.of(launcher().toString()));
-        command.addAll(List.of(arguments));
-        var environment = new HashMap<>(new Millrace().environment());
-        environment.put("MILLRACE_BOOTSTRAP", bootstrap);
-        var name = "millrace " + String.join(" ", arguments);
-        try (var program = ChildProcess.start(name, Path.of("."), command, environment)) {
-            return program.awaitSuccess().lines();
-        }
+        return CliRun.at(bootstrap, new byte[0], arguments).exits(0).lines();
     }
 
     @Override
@@ -71,6 +69,6 @@ record Millrace() implements BrokerKind {
     @Override
     public Map<String, String> environment() {
         // Without an AOT cache the launcher would create one in the background, and slow down the tests.
-        return Map.of("MILLRACE_AOT_AFTER", "3600");
+        return Map.of("MILLRACE_AOT_AFTER", "3600", "MILLRACE_JVM_OPTS", JIT);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.acceptance;
 
+import static io.millrace.acceptance.Millrace.run;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -228,16 +229,5 @@ class ReleasedDataScenario {
             COMMITTED.matcher(line).results().forEach(match -> found.add(match.group()));
         }
         return found;
-    }
-
-    private static List<String> run(String bootstrap, String... arguments) {
-        var command = new ArrayList<>(List.of(Millrace.launcher().toString()));
-        command.addAll(List.of(arguments));
-        var environment = Map.of("MILLRACE_BOOTSTRAP", bootstrap, "MILLRACE_AOT_AFTER", "3600");
-        try (var child =
-                ChildProcess.start("millrace " + String.join(" ", arguments), Path.of("."), command, environment)) {
-            child.closeInput();
-            return child.awaitSuccess().lines();
-        }
     }
 }
