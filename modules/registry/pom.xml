@@ -11,6 +11,10 @@
   </parent>
   <artifactId>registry</artifactId>
   <description>The schema registry as a state machine: subjects, compatibility, and decoding by schema.</description>
+  <properties>
+    <!-- The tests of limits copy and parse gigabytes of text, which is slow without optimised code. -->
+    <tests.jit></tests.jit>
+  </properties>
   <dependencies>
     <dependency><groupId>io.millrace</groupId><artifactId>json</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>

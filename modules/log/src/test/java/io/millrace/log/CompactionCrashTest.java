@@ -92,7 +92,7 @@ class CompactionCrashTest {
         int changes = uninterrupted.disk().writes() - before;
         var expected = uninterrupted.records();
         assertEquals(List.of("1:b=1", "9:e=2", "11:d=2", "12:f=2", "13:a=3", "14:g=1", "15:h=1"), expected);
-        for (int crashAt = 0; crashAt < changes; crashAt++) {
+        for (int crashAt = random.nextInt(Seeds.step()); crashAt < changes; crashAt += Seeds.step()) {
             for (int round = 0; round <= Seeds.count(5); round++) crash(crashAt, round == 0 ? null : random, expected);
         }
     }

@@ -14,6 +14,7 @@ import io.millrace.disk.ManualFileIoExecutor;
 import io.millrace.log.directory.LogOpenResult;
 import io.millrace.logdir.GroupCommitConfig;
 import io.millrace.logdir.OffsetCheckpoints;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -257,7 +258,7 @@ class FullDiskTest {
     /// Later writes are not in the write-ahead log, so replaying the truncation would remove them too.
     @Test
     void aFailedTruncationIsNotReplayed() throws IOException {
-        for (long leave = 0; leave < 9_000; leave += 10) {
+        for (long leave = 0; leave < 9_000; leave += 10L * Seeds.step()) {
             var rig = new LogFixture("durability", "page-cache");
             append(rig.open(), 10, 100);
             rig.work.runEverything();
@@ -388,7 +389,7 @@ class FullDiskTest {
     void noAcknowledgedRecordIsLost() throws IOException {
         long seed = new Random().nextLong();
         System.out.println("seed " + seed);
-        for (int round = 0; round < 300; round++) noAcknowledgedRecordIsLost(seed + round);
+        for (int round = 0; round < Seeds.count(1_000); round++) noAcknowledgedRecordIsLost(seed + round);
     }
 
     private static void noAcknowledgedRecordIsLost(long seed) throws IOException {

@@ -72,7 +72,7 @@ class ScrubCrashTest {
             int changes = uninterrupted.disk().writes() - before;
             uninterrupted.log().check(DAMAGED.toArray(Integer[]::new));
             assertTrue(changes > 30, "changes: " + changes);
-            for (int crashAt = 0; crashAt < changes; crashAt++) {
+            for (int crashAt = random.nextInt(Seeds.step()); crashAt < changes; crashAt += Seeds.step()) {
                 for (int round = 0; round <= Seeds.count(2); round++)
                     crash(damagedByte, crashAt, round == 0 ? null : random);
             }

@@ -10,6 +10,7 @@ import io.millrace.log.scrub.LogScrubber.Outcome;
 import io.millrace.log.scrub.ScrubProgress;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -175,7 +176,7 @@ class ScrubberTest {
     @Test
     void aBatchWithAWrongBaseOffsetDoesNotAffectOthers() throws IOException {
         for (int which = 0; which < ScrubFixture.CLOSED; which++) {
-            for (int bit = 0; bit < 63; bit++) {
+            for (int bit = which % Seeds.step(); bit < 63; bit += Seeds.step()) {
                 var log = new ScrubFixture().fill();
                 var path = log.file(which / ScrubFixture.PER_SEGMENT);
                 var bytes = log.rig.disk.bytes(path);

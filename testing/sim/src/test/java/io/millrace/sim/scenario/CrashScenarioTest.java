@@ -3,6 +3,7 @@ package io.millrace.sim.scenario;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.millrace.model.Seeds;
 import io.millrace.sim.InvariantViolation;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class CrashScenarioTest {
     @CsvSource({"1, 0", "2, 0", "3, 10", "4, 10", "8, 10"})
     void aCrashAtAnyDiskChangeIsRecovered(long seed, int powerFailuresInTen) {
         var settings = new CrashScenarioConfig(2, 2, 80, powerFailuresInTen, true, 0, false);
-        for (long last = 1; ; last++) {
+        for (long last = 1; ; last += Seeds.step()) {
             var scenario = new CrashScenario(new SplittableRandom(seed), settings, last, null);
             try {
                 scenario.run();
