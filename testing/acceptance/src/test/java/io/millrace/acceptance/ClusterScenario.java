@@ -140,7 +140,7 @@ class ClusterScenario {
                 "value", "200",
                 "rate", "1000",
                 "client.acks", "all",
-                "client.linger.ms", "2");
+                "client.linger.ms", "20");
         return JavaClient.V4_4.start("ProduceProgram", cluster.bootstrap(), settings);
     }
 

@@ -170,6 +170,7 @@ class QueuesPageScenario {
     private static ChildProcess start(String command) {
         var environment = new HashMap<>(new Millrace().environment());
         environment.put("MILLRACE_BOOTSTRAP", broker.bootstrap());
+        if (command.contains(WORKER)) environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         environment.put("PATH", Path.of(JavaHome.java()).getParent() + ":" + System.getenv("PATH"));
         return ChildProcess.start(command, HOME, List.of("sh", "-c", command), environment);
     }

@@ -122,7 +122,7 @@ class ReassignmentScenario {
                 "value", "200",
                 "rate", "1000",
                 "client.acks", "all",
-                "client.linger.ms", "2");
+                "client.linger.ms", "20");
         return JavaClient.V4_4.start("ProduceProgram", cluster.bootstrap(), settings);
     }
 

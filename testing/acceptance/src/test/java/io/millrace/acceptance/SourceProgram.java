@@ -4,12 +4,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
-/// Runs a Java program from its source file, with a class path of its own.
+/// Runs a Java program of one source file, with a class path of its own. It is compiled for its first start.
 ///
 /// @param source the only source file of the program
 /// @param jars   directory of its libraries
 record SourceProgram(Path source, Path jars) {
+
+    /// The directory with the classes of each program that has been compiled.
+    private static final Map<SourceProgram, Path> CLASSES = new ConcurrentHashMap<>();
 
     /// A program below `src/test`, whose libraries the build has copied to `target`.
     static SourceProgram of(String source, String jars) {
@@ -21,8 +25,24 @@ record SourceProgram(Path source, Path jars) {
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"));
         command.addAll(
                 List.of("--sun-misc-unsafe-memory-access=allow", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
-        command.addAll(List.of("-cp", jars + "/*", source.toString()));
+        command.addAll(
+                List.of("-cp", CLASSES.computeIfAbsent(this, SourceProgram::compile) + ":" + jars + "/*", name()));
         command.addAll(arguments);
-        return ChildProcess.start(source.getFileName().toString(), Path.of("."), command, environment);
+        return ChildProcess.start(name(), Path.of("."), command, environment);
+    }
+
+    private String name() {
+        return source.getFileName().toString().replace(".java", "");
+    }
+
+    private Path compile() {
+        var classes = Path.of(System.getProperty("acceptance.target", "target"), "programs", name())
+                .toAbsolutePath();
+        var command = new ArrayList<>(List.of(JavaHome.javac(), "-J-XX:+UseSerialGC", "-J-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of("-proc:none", "-d", classes.toString(), "-cp", jars + "/*", source.toString()));
+        try (var javac = ChildProcess.start("javac " + name(), Path.of("."), command)) {
+            javac.awaitSuccess();
+        }
+        return classes;
     }
 }
