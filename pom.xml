@@ -70,7 +70,7 @@
     <!-- The quick tier of tests; the profiles full and nightly are the others (HACKING.md). -->
     <tests.tier>quick</tests.tier>
     <excludedGroups>full | nightly</excludedGroups>
-    <seeds.percent>10</seeds.percent>
+    <seeds.percent>4</seeds.percent>
     <!-- Most test JVMs run for seconds: optimising their code takes longer than it saves. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
     <!-- Huge pages save a quarter of the time on a virtual machine. Only Linux knows the option. -->

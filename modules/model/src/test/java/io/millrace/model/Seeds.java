@@ -3,7 +3,7 @@ package io.millrace.model;
 /// How many seeds a randomised test runs.
 public final class Seeds {
 
-    private static final int QUICK_PERCENT = 10;
+    private static final int QUICK_PERCENT = 4;
 
     private Seeds() {}
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -39,6 +40,7 @@ class CommandLineScenario {
 
     @Test
     @MillraceOnly("Kafka's protocol does not report the build of a broker")
+    @Tag("full")
     void commandsRestAndMetricsShowTheSameBuild(BrokerProcess broker) throws IOException {
         var own = run(broker, "--version").lines().getFirst();
         var build = Pattern.compile("millrace (\\d+\\.\\d+\\.\\d+) \\(commit (\\w+)\\)")
@@ -64,6 +66,7 @@ class CommandLineScenario {
     }
 
     @Test
+    @Tag("full")
     void exitCodesTellErrorsApart(BrokerProcess broker) {
         assertEquals(0, run(broker, "cluster", "describe").code());
         assertEquals(0, run(broker, "version").code());
@@ -83,6 +86,7 @@ class CommandLineScenario {
 
     /// Special characters in a help text, such as percent signs, cause no warnings on standard error.
     @Test
+    @Tag("full")
     void helpPrintsNoWarnings(BrokerProcess broker) {
         for (var command :
                 List.of("consume", "produce", "topic create", "group reset-offsets", "log dump", "prepare")) {

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /// Two programs copy a topic in transactions, and abort some. The broker and one of the programs are killed
 /// meanwhile. In the end every record has been copied exactly once, in order.
@@ -20,9 +20,18 @@ class CopyScenario {
             "group.consumer.session.timeout.ms", "6000",
             "group.consumer.min.session.timeout.ms", "6000");
 
-    @ParameterizedTest
-    @ValueSource(strings = {"consumer", "classic"})
-    void everyRecordIsCopiedOnce(String protocol) {
+    @Test
+    void everyRecordIsCopiedOnceWithTheConsumerProtocol() {
+        assertEveryRecordIsCopiedOnce("consumer");
+    }
+
+    @Test
+    @Tag("full")
+    void everyRecordIsCopiedOnceWithTheClassicProtocol() {
+        assertEveryRecordIsCopiedOnce("classic");
+    }
+
+    private static void assertEveryRecordIsCopiedOnce(String protocol) {
         try (var broker = BrokerProcess.start(SHORT_SESSIONS)) {
             var from = TestTopics.create(broker, "from", PARTITIONS);
             var to = TestTopics.create(broker, "to", PARTITIONS);

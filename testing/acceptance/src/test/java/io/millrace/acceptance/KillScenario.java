@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Kills the broker under load and restarts it, several times. No acknowledged record or committed offset is lost.
@@ -63,6 +64,7 @@ class KillScenario {
 
     /// A group continues at its last committed offsets after both the broker and the member were killed.
     @Test
+    @Tag("full")
     void aGroupResumesAtItsCommittedOffset() {
         try (var broker = BrokerProcess.start(Map.of())) {
             var topic = TestTopics.create(broker, "resumed", 2);
