@@ -25,6 +25,9 @@ class HttpGroupsScenario {
             assertEquals(2, api.get(offsets).at("/offsets/0/lag").asInt());
             api.expect(200, "DELETE", offsets + "?topic=" + topic + "&partition=0", "");
             assertEquals(0, api.get(offsets).at("/offsets").size());
+            var shift = "{\"topic\":\"%s\",\"to\":\"%s\"}";
+            api.expect(400, "POST", offsets + "/reset", shift.formatted(topic, "committed-1"));
+            api.expect(200, "POST", offsets + "/reset", shift.formatted(topic, "-1"));
         }
     }
 

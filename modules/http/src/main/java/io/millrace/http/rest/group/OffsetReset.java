@@ -58,6 +58,10 @@ public final class OffsetReset {
         var committed =
                 isShared ? ShareGroupRequests.offsets(shareGroup.progress()) : coordinator.committed(kafka, Map.of());
         var moves = moves(kafka, wanted, committed.getOrDefault(wanted.topic(), Map.of()));
+        if (moves.isEmpty() && wanted.to().startsWith("committed"))
+            throw Problem.invalid(
+                    "group %s has no committed offsets to shift in the selected partitions".formatted(group),
+                    "name a position, such as \"to\": \"earliest\"");
         var changed = new TreeMap<Integer, Committed>();
         for (var move : moves) {
             var to = move.toOffset();
