@@ -170,6 +170,8 @@ class MainTest {
         "produce x v --file f, cannot be mixed",
         "produce x --rate 0, --rate must be above 0",
         "consume x --from never, is not a place in a topic",
+        "consume x --from end3, end-N for the last N",
+        "consume x --from committed-3, only group reset-offsets",
         "consume x --follow --until latest, cannot be mixed",
         "consume x --group g --from 5, group reset-offsets g",
         "consume x --group g --partition 1, cannot be mixed",

@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
         description = "Print the records of a topic up to its current end, or continuously with --follow.",
         footer = {
             "",
-            "PLACE: earliest, latest, an offset, -N (the last N of each partition), -1h, 2026-11-21T08:00:00Z,"
+            "PLACE: earliest, latest, an offset, end-N (the last N of each partition), -1h, 2026-11-21T08:00:00Z,"
                     + " @MILLIS.",
             "Without --from it starts at the earliest record, with --follow at the latest.",
             "With --group it continues from the committed offsets; --from applies only to partitions without one.",
