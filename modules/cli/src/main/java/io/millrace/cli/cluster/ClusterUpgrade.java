@@ -42,7 +42,8 @@ final class ClusterUpgrade extends AdminCommand {
             "topics can have views, which show the records whose headers match a filter",
             "records can be delayed: consumers get them after a time, or at a time",
             "a new partition with one copy gets another node if its node fails before the first record",
-            "share groups can consume views");
+            "share groups can consume views",
+            "every node can take part in the recovery of a lost quorum");
 
     /// What the nodes support if they run the release of this command.
     static final int HIGHEST_LEVEL = CHANGES.size() + 1;

@@ -42,7 +42,10 @@ public enum ClusterLevel {
     CONFIRMED_PARTITIONS(9),
 
     /// Share groups can consume views. Coordinators of older releases would delete their progress.
-    SHARED_VIEWS(10);
+    SHARED_VIEWS(10),
+    /// Every node can take part in the recovery of a lost quorum, and as the controller let a partition start over
+    /// whose replicas are all lost. Older releases know neither request.
+    RECOVERY(11);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -62,7 +65,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = SHARED_VIEWS;
+    public static final ClusterLevel NEWEST = RECOVERY;
 
     private final short number;
 

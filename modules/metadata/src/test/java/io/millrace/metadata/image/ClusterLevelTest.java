@@ -31,6 +31,7 @@ class ClusterLevelTest {
         assertEquals(8, ClusterLevel.DELAYED_RECORDS.number());
         assertEquals(9, ClusterLevel.CONFIRMED_PARTITIONS.number());
         assertEquals(10, ClusterLevel.SHARED_VIEWS.number());
+        assertEquals(11, ClusterLevel.RECOVERY.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 
