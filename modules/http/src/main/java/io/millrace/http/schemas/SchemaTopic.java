@@ -117,6 +117,7 @@ final class SchemaTopic {
         long end = epoch == leaderEpoch
                 ? 0
                 : OffsetLookup.find(node, NAME, List.of(0), OffsetLookup.LATEST).getOrDefault(0, 0L);
+        boolean hasEarlierRecords = position > 0;
         long deadlineNs = System.nanoTime() + MAX_PAUSE.toNanos();
         do {
             long before = position;
@@ -129,6 +130,11 @@ final class SchemaTopic {
                 LOG.warn("the topic {} has lost records: it is read from its beginning", NAME);
                 restart(topic.id());
                 return "it has lost records";
+            }
+            // Compaction has removed records that this node has not read, maybe tombstones of schemas that it has.
+            if (hasEarlierRecords && position - before > messages.size()) {
+                restart(topic.id());
+                return readToEnd(topic);
             }
             for (var message : messages) apply(message);
             if (registry.sizeBytes() > maxBytes) {

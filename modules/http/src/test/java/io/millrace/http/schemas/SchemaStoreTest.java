@@ -47,6 +47,20 @@ class SchemaStoreTest {
         assertEquals("[\"a\"]", send(second, "GET", "/subjects", "").body());
     }
 
+    /// A node reads the topic only when it gets a request, which may be after the tombstone has expired.
+    @Test
+    void aSchemaThatWasDeletedForGoodIsGoneAlsoOnANodeThatWasNotAskedForLong() throws InterruptedException {
+        register(first, "a", "A");
+        assertEquals("[\"a\"]", send(second, "GET", "/subjects", "").body());
+        send(first, "DELETE", "/subjects/a", "");
+        var forGood = new RegistryRequest("DELETE", "/subjects/a", "permanent=true", "application/json", "");
+        assertEquals(200, first.handle(forGood, (_, _) -> true).status());
+        register(first, "b", "B");
+        topic.compact();
+
+        assertEquals("[\"b\"]", send(second, "GET", "/subjects", "").body());
+    }
+
     @Test
     void aNodeWaitsForAllRecordsOfASlowLeader() throws InterruptedException {
         register(first, "a", "A");

@@ -38,6 +38,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 
@@ -56,6 +57,10 @@ final class SchemasInMemory extends TestSession implements SchemaAppends {
     private static final Uuid TOPIC = new Uuid(1, 1);
 
     private final List<SimpleRecord> log = new ArrayList<>();
+
+    /// The offsets before this one are compacted, and their tombstones have expired.
+    private int compactedEnd;
+
     final Deque<Fault> faults = new ArrayDeque<>();
     volatile boolean canBeRead = true;
 
@@ -80,6 +85,18 @@ final class SchemasInMemory extends TestSession implements SchemaAppends {
         canBeRead = false;
         var partition = PartitionState.ofReplicas(List.of(1)).withLeader(PartitionState.NO_LEADER);
         change(new PartitionChanged(TOPIC, 0, partition));
+    }
+
+    synchronized void compact() {
+        compactedEnd = log.size();
+    }
+
+    private boolean isRemoved(int offset) {
+        var record = log.get(offset);
+        return offset < compactedEnd
+                && (record.value() == null
+                        || log.subList(offset + 1, compactedEnd).stream()
+                                .anyMatch(later -> later.key().equals(record.key())));
     }
 
     synchronized int size() {
@@ -149,13 +166,11 @@ final class SchemasInMemory extends TestSession implements SchemaAppends {
         int position = (int) topic.partitions().getFirst().fetchOffset();
         boolean isEmpty = emptyFetches > 0;
         if (isEmpty) emptyFetches--;
-        var next = log.subList(position, isEmpty ? position : log.size()).toArray(new SimpleRecord[0]);
-        var partition = new PartitionData()
-                .setHighWatermark(log.size())
-                .setRecords(
-                        next.length == 0
-                                ? MemoryRecords.EMPTY
-                                : MemoryRecords.withRecords(position, Compression.NONE, next));
+        var records =
+                MemoryRecords.builder(ByteBuffer.allocate(1024), Compression.NONE, TimestampType.CREATE_TIME, position);
+        for (int offset = position; offset < log.size() && !isEmpty; offset++)
+            if (!isRemoved(offset)) records.appendWithOffset(offset, log.get(offset));
+        var partition = new PartitionData().setHighWatermark(log.size()).setRecords(records.build());
         return new FetchResponseData()
                 .setResponses(List.of(
                         new FetchableTopicResponse().setTopic(topic.topic()).setPartitions(List.of(partition))));
