@@ -1,5 +1,8 @@
 # Alert rules for Prometheus. Load them with `rule_files: [alerts.yml]`, and name the job that scrapes the nodes
-# "millrace". Adapt the thresholds to your load.
+# "millrace". Adapt the thresholds to your load. alerts-test.yml has a case for each alert.
+#
+# increase() misses what a counter has counted before its first sample, so rules for rare events also fire for a series
+# that is new and not 0 (`x > 0 unless x offset ...`), and for what a node has counted since a recent start.
 groups:
   - name: millrace
     rules:
@@ -69,7 +72,10 @@ groups:
           action: "millrace_request_errors_total has the error codes."
 
       - alert: MillraceCorruptBatches
-        expr: increase(millrace_request_errors_total{error="CORRUPT_MESSAGE"}[10m]) > 0
+        expr: |
+          increase(millrace_request_errors_total{error="CORRUPT_MESSAGE"}[10m]) > 0
+            or (millrace_request_errors_total{error="CORRUPT_MESSAGE"} > 0
+              unless millrace_request_errors_total{error="CORRUPT_MESSAGE"} offset 10m)
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} received batches with a wrong checksum"
@@ -114,7 +120,10 @@ groups:
           action: "Give the node more cores, or spread the load over more partitions."
 
       - alert: MillraceLoopFailures
-        expr: increase(millrace_loop_failures_total[10m]) > 0
+        expr: |
+          increase(millrace_loop_failures_total[10m]) > 0
+            or (millrace_loop_failures_total > 0 unless millrace_loop_failures_total offset 10m)
+            or (millrace_loop_failures_total > 0 and on (instance) time() - process_start_time_seconds{job="millrace"} < 600)
         labels: {severity: critical}
         annotations:
           summary: "an event loop of {{ $labels.instance }} had an unexpected exception"
@@ -132,15 +141,21 @@ groups:
       - alert: MillraceConnectionsRefused
         expr: |
           sum by (instance) (
-            increase(millrace_connections_closed_total{reason=~"too_many.*|made_room"}[10m])
-              or increase(millrace_accept_failures_total[10m])) > 0
+            increase(millrace_connections_closed_total{reason=~"too_many.*|made_room"}[10m]) > 0
+              or (millrace_connections_closed_total{reason=~"too_many.*|made_room"} > 0
+                unless millrace_connections_closed_total offset 10m)
+              or increase(millrace_accept_failures_total[10m]) > 0
+              or (millrace_accept_failures_total > 0 unless millrace_accept_failures_total offset 10m))
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses connections"
           action: "Check max.connections, max.connections.per.ip and the limit of open files."
 
       - alert: MillraceLogCut
-        expr: increase(millrace_log_cut_bytes_total[10m]) > 0
+        expr: |
+          increase(millrace_log_cut_bytes_total[10m]) > 0
+            or (millrace_log_cut_bytes_total > 0 unless millrace_log_cut_bytes_total offset 10m)
+            or (millrace_log_cut_bytes_total > 0 and on (instance) time() - process_start_time_seconds{job="millrace"} < 600)
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} truncated logs by {{ $value | humanize }} bytes when it started"
@@ -236,14 +251,20 @@ groups:
       - alert: MillraceDamagedRecords
         expr: |
           increase(millrace_log_quarantined_offsets_total[1h]) > 0
+            or (millrace_log_quarantined_offsets_total > 0 unless millrace_log_quarantined_offsets_total offset 1h)
+            or (millrace_log_quarantined_offsets_total > 0
+              and on (instance) time() - process_start_time_seconds{job="millrace"} < 3600)
             or increase(millrace_log_scrub_damaged_total[1h]) > 0
+            or (millrace_log_scrub_damaged_total > 0 unless millrace_log_scrub_damaged_total offset 1h)
         labels: {severity: critical}
         annotations:
           summary: "the disk of {{ $labels.dir }} on {{ $labels.instance }} has corrupt records"
           action: "The log and `millrace log verify` name them. Replace the disk."
 
       - alert: MillraceDiskMisreads
-        expr: increase(millrace_log_scrub_misread_total[1d]) > 0
+        expr: |
+          increase(millrace_log_scrub_misread_total[1d]) > 0
+            or (millrace_log_scrub_misread_total > 0 unless millrace_log_scrub_misread_total offset 1d)
         labels: {severity: warning}
         annotations:
           summary: "the disk of {{ $labels.dir }} on {{ $labels.instance }} returned wrong data once"

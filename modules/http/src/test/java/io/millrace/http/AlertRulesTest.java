@@ -5,18 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The alert rules use only metrics that a node exports.
+/// The alert rules use only metrics that a node exports, and fire when they should.
 class AlertRulesTest {
 
     private static final Path RULES = Path.of("..", "..", "docs", "alerts.yml");
+    private static final Path CASES = RULES.resolveSibling("alerts-test.yml");
 
     /// The metrics of other modules, with the suffixes that Prometheus adds for their types.
     private static final Set<String> MODULE_METRICS = Set.of(
@@ -56,7 +60,7 @@ class AlertRulesTest {
         io.prometheus.metrics.expositionformats.ExpositionFormats.init()
                 .getPrometheusTextFormatWriter()
                 .write(shown, new PrometheusMetrics().scrape());
-        var there = shown.toString(java.nio.charset.StandardCharsets.UTF_8)
+        var there = shown.toString(StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> !line.startsWith("#"))
                 .map(line -> line.split("[{ ]", -1)[0])
@@ -82,6 +86,29 @@ class AlertRulesTest {
                 assertTrue(rule.contains(part), part + " is missing: " + rule);
             assertEquals(balance(rule, '(', ')') + balance(rule, '{', '}') + balance(rule, '[', ']'), 0, rule);
         }
+    }
+
+    @Test
+    void everyRuleHasATestCase() throws IOException {
+        var cases = Files.readString(CASES);
+        var untested = Pattern.compile("- alert: (\\w+)")
+                .matcher(Files.readString(RULES))
+                .results()
+                .map(found -> found.group(1))
+                .filter(alert -> !cases.contains("alertname=\"" + alert + "\""))
+                .toList();
+        assertEquals(List.of(), untested);
+    }
+
+    /// Needs promtool, from Debian's package `prometheus`.
+    @Test
+    @Tag("full")
+    void prometheusFiresEachAlertInItsCases() throws IOException, InterruptedException {
+        var promtool = new ProcessBuilder("promtool", "test", "rules", CASES.toString())
+                .redirectErrorStream(true)
+                .start();
+        var output = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, promtool.waitFor(), output);
     }
 
     private static String expressions() throws IOException {

@@ -1,0 +1,367 @@
+# Tests of the alert rules: `promtool test rules alerts-test.yml`. In each case the alert is quiet at one time, and fires
+# at another.
+rule_files: [alerts.yml]
+tests:
+  - name: MillraceDown
+    interval: 1m
+    input_series:
+      - series: 'up{job="millrace",instance="n1"}'
+        values: '1x9 0x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceDown",alertstate="firing"})'}
+      - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceRestarts
+    interval: 1m
+    input_series:
+      - series: 'process_start_time_seconds{job="millrace",instance="n1"}'
+        values: '1x9 2 3 4x9'
+    promql_expr_test:
+      - {eval_time: 11m, expr: &alert 'count(ALERTS{alertname="MillraceRestarts",alertstate="firing"})'}
+      - {eval_time: 13m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillracePartitionsOffline
+    interval: 1m
+    input_series:
+      - series: 'millrace_partitions_offline{job="millrace",instance="n1"}'
+        values: '0x9 1x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillracePartitionsOffline",alertstate="firing"})'}
+      - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceNodeIsFenced
+    interval: 1m
+    input_series:
+      - series: 'millrace_nodes_fenced{job="millrace",instance="n1"}'
+        values: '0x9 1x9'
+    promql_expr_test:
+      - {eval_time: 13m, expr: &alert 'count(ALERTS{alertname="MillraceNodeIsFenced",alertstate="firing"})'}
+      - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceUnderReplicated
+    interval: 1m
+    input_series:
+      - series: 'millrace_partitions_under_replicated{job="millrace",instance="n1"}'
+        values: '0x9 1x20'
+    promql_expr_test:
+      - {eval_time: 23m, expr: &alert 'count(ALERTS{alertname="MillraceUnderReplicated",alertstate="firing"})'}
+      - {eval_time: 26m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceMissingReplicas
+    interval: 1m
+    input_series:
+      - series: 'millrace_partitions_missing_replicas{job="millrace",instance="n1"}'
+        values: '0x9 1x90'
+    promql_expr_test:
+      - {eval_time: 68m, expr: &alert 'count(ALERTS{alertname="MillraceMissingReplicas",alertstate="firing"})'}
+      - {eval_time: 71m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceQuorumIsFar
+    interval: 1m
+    input_series:
+      - series: 'millrace_quorum_is_near{job="millrace",instance="n1"}'
+        values: '1x9 0x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceQuorumIsFar",alertstate="firing"})'}
+      - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceRefusesRequests
+    interval: 1m
+    input_series:
+      - series: 'millrace_requests_total{job="millrace",instance="n1",api="Produce"}'
+        values: '0+100x40'
+      - series: 'millrace_request_errors_total{job="millrace",instance="n1",api="Produce",error="NOT_LEADER_OR_FOLLOWER"}'
+        values: '_x10 10+10x30'
+    promql_expr_test:
+      - {eval_time: 15m, expr: &alert 'count(ALERTS{alertname="MillraceRefusesRequests",alertstate="firing"})'}
+      - {eval_time: 28m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceCorruptBatches, the first batch
+    interval: 1m
+    input_series:
+      - series: 'millrace_request_errors_total{job="millrace",instance="n1",api="Produce",error="CORRUPT_MESSAGE"}'
+        values: '_x20 1x20'
+    promql_expr_test:
+      - {eval_time: 35m, expr: &alert 'count(ALERTS{alertname="MillraceCorruptBatches",alertstate="firing"})'}
+      - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceCorruptBatches, a later batch
+    interval: 1m
+    input_series:
+      - series: 'millrace_request_errors_total{job="millrace",instance="n1",api="Produce",error="CORRUPT_MESSAGE"}'
+        values: '1x19 2x9'
+    promql_expr_test:
+      - {eval_time: 19m, expr: &alert 'count(ALERTS{alertname="MillraceCorruptBatches",alertstate="firing"})'}
+      - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceSlowProduce
+    interval: 1m
+    input_series:
+      - series: 'millrace_request_seconds_bucket{job="millrace",instance="n1",api="Produce",le="0.1"}'
+        values: '0+60x19 1140x40'
+      - series: 'millrace_request_seconds_bucket{job="millrace",instance="n1",api="Produce",le="5"}'
+        values: '0+60x60'
+      - series: 'millrace_request_seconds_bucket{job="millrace",instance="n1",api="Produce",le="+Inf"}'
+        values: '0+60x60'
+    promql_expr_test:
+      - {eval_time: 25m, expr: &alert 'count(ALERTS{alertname="MillraceSlowProduce",alertstate="firing"})'}
+      - {eval_time: 38m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceGroupFallsBehind
+    interval: 1m
+    input_series:
+      - series: 'millrace_group_lag_seconds{job="millrace",instance="n1",group="g",topic="t"}'
+        values: '1x9 400x20'
+    promql_expr_test:
+      - {eval_time: 18m, expr: &alert 'count(ALERTS{alertname="MillraceGroupFallsBehind",alertstate="firing"})'}
+      - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceGroupStands
+    interval: 1m
+    input_series:
+      - series: 'millrace_group_lag_records{job="millrace",instance="n1",group="g",topic="t"}'
+        values: '5x9 10+10x60'
+    promql_expr_test:
+      - {eval_time: 35m, expr: &alert 'count(ALERTS{alertname="MillraceGroupStands",alertstate="firing"})'}
+      - {eval_time: 42m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceLoopBusy
+    interval: 1m
+    input_series:
+      - series: 'millrace_loop_utilisation_percent{job="millrace",instance="n1",loop="0"}'
+        values: '50x9 95x20'
+    promql_expr_test:
+      - {eval_time: 18m, expr: &alert 'count(ALERTS{alertname="MillraceLoopBusy",alertstate="firing"})'}
+      - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceLoopFailures
+    interval: 1m
+    input_series:
+      - series: 'millrace_loop_failures_total{job="millrace",instance="n1",loop="0"}'
+        values: '0x9 1x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceLoopFailures",alertstate="firing"})'}
+      - {eval_time: 11m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceLoopFailures, before the first sample
+    interval: 1m
+    input_series:
+      - series: 'millrace_loop_failures_total{job="millrace",instance="n1",loop="0"}'
+        values: '_x5 1x20'
+    promql_expr_test:
+      - {eval_time: 20m, expr: &alert 'count(ALERTS{alertname="MillraceLoopFailures",alertstate="firing"})'}
+      - {eval_time: 6m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceBadFrames
+    interval: 1m
+    input_series:
+      - series: 'millrace_connections_closed_total{job="millrace",instance="n1",reason="tls"}'
+        values: '0x4 2x4 30x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceBadFrames",alertstate="firing"})'}
+      - {eval_time: 11m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceConnectionsRefused
+    interval: 1m
+    input_series:
+      - series: 'millrace_connections_closed_total{job="millrace",instance="n1",reason="too_many"}'
+        values: '0x9 1x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceConnectionsRefused",alertstate="firing"})'}
+      - {eval_time: 11m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceConnectionsRefused, before the first sample
+    interval: 1m
+    input_series:
+      - series: 'millrace_accept_failures_total{job="millrace",instance="n1"}'
+        values: '_x5 1x20'
+    promql_expr_test:
+      - {eval_time: 20m, expr: &alert 'count(ALERTS{alertname="MillraceConnectionsRefused",alertstate="firing"})'}
+      - {eval_time: 6m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceLogCut, after a short stop
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_cut_bytes_total{job="millrace",instance="n1",dir="d"}'
+        values: '0x9 _x2 500x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceLogCut",alertstate="firing"})'}
+      - {eval_time: 14m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceLogCut, after a long stop
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_cut_bytes_total{job="millrace",instance="n1",dir="d"}'
+        values: '0x9 _x15 500x20'
+    promql_expr_test:
+      - {eval_time: 40m, expr: &alert 'count(ALERTS{alertname="MillraceLogCut",alertstate="firing"})'}
+      - {eval_time: 28m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceLogCut, as many bytes as at the last start
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_cut_bytes_total{job="millrace",instance="n1",dir="d"}'
+        values: '500x30'
+      - series: 'process_start_time_seconds{job="millrace",instance="n1"}'
+        values: '0x19 1190x10'
+    promql_expr_test:
+      - {eval_time: 19m, expr: &alert 'count(ALERTS{alertname="MillraceLogCut",alertstate="firing"})'}
+      - {eval_time: 22m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceSlowDisk
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_sync_seconds_bucket{job="millrace",instance="n1",dir="d",le="0.1"}'
+        values: '0+60x19 1140x40'
+      - series: 'millrace_log_sync_seconds_bucket{job="millrace",instance="n1",dir="d",le="5"}'
+        values: '0+60x60'
+      - series: 'millrace_log_sync_seconds_bucket{job="millrace",instance="n1",dir="d",le="+Inf"}'
+        values: '0+60x60'
+    promql_expr_test:
+      - {eval_time: 25m, expr: &alert 'count(ALERTS{alertname="MillraceSlowDisk",alertstate="firing"})'}
+      - {eval_time: 38m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceDiskFillsUp
+    interval: 1m
+    input_series:
+      - series: 'millrace_disk_size_bytes{job="millrace",instance="n1",dir="d"}'
+        values: '100x40'
+      - series: 'millrace_disk_free_bytes{job="millrace",instance="n1",dir="d"}'
+        values: '50x9 14x30'
+    promql_expr_test:
+      - {eval_time: 18m, expr: &alert 'count(ALERTS{alertname="MillraceDiskFillsUp",alertstate="firing"})'}
+      - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceDiskNearlyFull
+    interval: 1m
+    input_series:
+      - series: 'millrace_disk_size_bytes{job="millrace",instance="n1",dir="d"}'
+        values: '100x40'
+      - series: 'millrace_disk_free_bytes{job="millrace",instance="n1",dir="d"}'
+        values: '50x9 9x30'
+    promql_expr_test:
+      - {eval_time: 13m, expr: &alert 'count(ALERTS{alertname="MillraceDiskNearlyFull",alertstate="firing"})'}
+      - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceDiskQuotaNearlyUsed
+    interval: 1m
+    input_series:
+      - series: 'millrace_disk_quota_bytes{job="millrace",instance="n1",prefix="a."}'
+        values: '100x20'
+      - series: 'millrace_disk_quota_used_bytes{job="millrace",instance="n1",prefix="a."}'
+        values: '50x9 95x10'
+    promql_expr_test:
+      - {eval_time: 13m, expr: &alert 'count(ALERTS{alertname="MillraceDiskQuotaNearlyUsed",alertstate="firing"})'}
+      - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceDiskFailed
+    interval: 1m
+    input_series:
+      - series: 'millrace_disk_failed{job="millrace",instance="n1",dir="d"}'
+        values: '0x9 1x2'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceDiskFailed",alertstate="firing"})'}
+      - {eval_time: 10m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceDiskStalled
+    interval: 1m
+    input_series:
+      - series: 'millrace_disk_stalled{job="millrace",instance="n1",dir="d"}'
+        values: '0x9 1x2'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceDiskStalled",alertstate="firing"})'}
+      - {eval_time: 10m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceDiskFull
+    interval: 1m
+    input_series:
+      - series: 'millrace_disk_full{job="millrace",instance="n1",dir="d"}'
+        values: '0x9 1x2'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceDiskFull",alertstate="firing"})'}
+      - {eval_time: 10m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceHeapFull
+    interval: 1m
+    input_series:
+      - series: 'jvm_memory_max_bytes{job="millrace",instance="n1",area="heap"}'
+        values: '100x30'
+      - series: 'jvm_memory_used_bytes{job="millrace",instance="n1",area="heap"}'
+        values: '50x9 95x20'
+    promql_expr_test:
+      - {eval_time: 23m, expr: &alert 'count(ALERTS{alertname="MillraceHeapFull",alertstate="firing"})'}
+      - {eval_time: 26m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceGarbage
+    interval: 1m
+    input_series:
+      - series: 'jvm_gc_collection_seconds_sum{job="millrace",instance="n1",gc="Copy"}'
+        values: '0x9 30+30x30'
+    promql_expr_test:
+      - {eval_time: 15m, expr: &alert 'count(ALERTS{alertname="MillraceGarbage",alertstate="firing"})'}
+      - {eval_time: 28m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceFilesRunOut
+    interval: 1m
+    input_series:
+      - series: 'process_max_fds{job="millrace",instance="n1"}'
+        values: '100x30'
+      - series: 'process_open_fds{job="millrace",instance="n1"}'
+        values: '50x9 90x20'
+    promql_expr_test:
+      - {eval_time: 18m, expr: &alert 'count(ALERTS{alertname="MillraceFilesRunOut",alertstate="firing"})'}
+      - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceCannotCompact
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_cleaner_uncleanable_partitions{job="millrace",instance="n1",dir="d"}'
+        values: '0x9 1x2'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceCannotCompact",alertstate="firing"})'}
+      - {eval_time: 10m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceDamagedRecords, found by the scrubber
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_scrub_damaged_total{job="millrace",instance="n1",dir="d"}'
+        values: '0x9 1x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceDamagedRecords",alertstate="firing"})'}
+      - {eval_time: 11m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceDamagedRecords, found at the start of a pod with a new address
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_quarantined_offsets_total{job="millrace",instance="n1",dir="d"}'
+        values: '_x10 500x70'
+    promql_expr_test:
+      - {eval_time: 75m, expr: &alert 'count(ALERTS{alertname="MillraceDamagedRecords",alertstate="firing"})'}
+      - {eval_time: 13m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceDiskMisreads, before the first sample
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_scrub_misread_total{job="millrace",instance="n1",dir="d"}'
+        values: '_x5 1x5'
+    promql_expr_test:
+      - {eval_time: 4m, expr: &alert 'count(ALERTS{alertname="MillraceDiskMisreads",alertstate="firing"})'}
+      - {eval_time: 6m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceCannotMend
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_scrub_failing_partitions{job="millrace",instance="n1",dir="d"}'
+        values: '0x9 1x90'
+    promql_expr_test:
+      - {eval_time: 68m, expr: &alert 'count(ALERTS{alertname="MillraceCannotMend",alertstate="firing"})'}
+      - {eval_time: 71m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceVerifiesTooSlowly
+    interval: 1m
+    input_series:
+      - series: 'millrace_log_scrub_oldest_seconds{job="millrace",instance="n1",dir="d"}'
+        values: '1000x9 2600000x2'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceVerifiesTooSlowly",alertstate="firing"})'}
+      - {eval_time: 10m, expr: *alert, exp_samples: [{value: 1}]}
