@@ -189,7 +189,7 @@ final class ModuleRules {
                     Set.of("disk", "quorum", "node", "cli", "dist", "certificate", "wire/library")),
             Map.entry("java/io/File", Set.of("disk", "quorum", "node", "cli", "dist")),
             Map.entry("java/io/RandomAccessFile", Set.of()),
-            Map.entry("java/lang/foreign/", Set.of("disk")),
+            Map.entry("java/lang/foreign/", Set.of("disk", "model/system")),
             Map.entry("com/sun/net/httpserver/", Set.of("http")),
             Map.entry("com/google/re2j/", Set.of("coordinator", "registry/jsonschema")),
             Map.entry("io/prometheus/", Set.of("http")),
@@ -318,13 +318,18 @@ final class ModuleRules {
             String why = whyForbidden(name, module, used);
             if (!why.isEmpty()) found.add(name + " -> " + used + " (" + why + ")");
         }
-        if (DETERMINISTIC.contains(module)) {
+        if (isDeterministic(name, module)) {
             references.members().stream()
                     .filter(ModuleRules::hasSideEffects)
                     .forEach(member -> found.add(name + " -> " + member + " (" + module + " is deterministic)"));
         }
         found.addAll(nondeterministicUses(references, module));
         return found;
+    }
+
+    /// The package `model.system` asks the C library for its error messages.
+    private static boolean isDeterministic(String className, String module) {
+        return DETERMINISTIC.contains(module) && !className.startsWith(PRODUCT + "model/system/");
     }
 
     private static Set<String> nondeterministicUses(ClassReferences references, String module) {
@@ -382,7 +387,7 @@ final class ModuleRules {
                     && exported.stream().noneMatch(covers(used));
             return isHidden ? "internal to " + other : "";
         }
-        if (DETERMINISTIC.contains(module)
+        if (isDeterministic(name, module)
                 && !IN_MEMORY.contains(used)
                 && SIDE_EFFECTS.stream().anyMatch(covers(used))) {
             return module + " is deterministic";

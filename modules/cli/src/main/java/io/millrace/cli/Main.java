@@ -25,6 +25,7 @@ import io.millrace.cli.topic.TopicCommands;
 import io.millrace.cli.txn.TxnCommands;
 import io.millrace.cli.user.UserCommands;
 import io.millrace.model.UnreadableText;
+import io.millrace.model.system.Errno;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -176,7 +177,7 @@ public final class Main {
     /// other cause, such as a full disk, is a failure.
     private static int onOutputClosed(CommandContext context, StandardOutput.Closed e) {
         var cause = String.valueOf(e.getCause() == null ? null : e.getCause().getMessage());
-        if (cause.contains("Broken pipe") || cause.contains("closed")) return ExitCode.OK;
+        if (Errno.isNamedIn(e, Errno.EPIPE) || cause.contains("closed")) return ExitCode.OK;
         context.err().println("millrace: cannot write the output: " + cause);
         return ExitCode.FAILED;
     }

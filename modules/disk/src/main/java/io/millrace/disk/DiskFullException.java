@@ -1,16 +1,13 @@
 package io.millrace.disk;
 
+import io.millrace.model.system.Errno;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A write failed because the disk is full.
 public final class DiskFullException extends TransientDiskException {
 
     private static final long serialVersionUID = 1;
-
-    /// The system's messages for a lack of space: ENOSPC, EDQUOT.
-    static final List<String> MESSAGES = List.of("No space left on device", "Disk quota exceeded");
 
     public DiskFullException(String message, IOException cause) {
         super(message, cause);
@@ -24,9 +21,8 @@ public final class DiskFullException extends TransientDiskException {
     /// the message of the system.
     public static boolean isCauseOf(Throwable failure) {
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            var message = String.valueOf(cause.getMessage());
-            if (cause instanceof DiskFullException || MESSAGES.stream().anyMatch(message::contains)) return true;
+            if (cause instanceof DiskFullException) return true;
         }
-        return false;
+        return Errno.isNamedIn(failure, Errno.ENOSPC, Errno.EDQUOT);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.disk;
 
+import io.millrace.model.system.Errno;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.channels.WritableByteChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,21 +38,6 @@ public final class LocalDisk implements Disk {
     /// Where Linux provides [#bootId].
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Path NULL_DEVICE = Path.of("/dev/null");
-    /// The system's messages for errors that Linux returns when a disk cannot read a block, or when its checksum
-    /// is wrong: EIO, ENODATA, EREMOTEIO, EILSEQ.
-    private static final Set<String> READ_ERROR_MESSAGES = Set.of(
-            "Input/output error",
-            "No data available",
-            "Remote I/O error",
-            "Invalid or incomplete multibyte or wide character");
-
-    /// The system's messages for other failures that pass: EMFILE, ENFILE, ENOMEM, EAGAIN, EINTR.
-    private static final Set<String> TRANSIENT_MESSAGES = Set.of(
-            "Too many open files",
-            "Too many open files in system",
-            "Cannot allocate memory",
-            "Resource temporarily unavailable",
-            "Interrupted system call");
 
     /// `/dev/null`, or null. Transferring a file to it loads the file into the page cache, for a quarter of
     /// the cost of reading it into memory.
@@ -244,24 +228,22 @@ public final class LocalDisk implements Disk {
         return Optional.empty();
     }
 
-    /// Returns a [TransientDiskException] if the cause of the failure passes, else the failure itself. Java only
-    /// provides the system's error message; the launcher ensures that it is in English.
+    /// Returns a [TransientDiskException] if the cause of the failure passes, else the failure itself.
     private static IOException asTransient(IOException failure) {
-        var reason = failure instanceof FileSystemException inFile ? inFile.getReason() : failure.getMessage();
         var message = String.valueOf(failure.getMessage());
         if (failure instanceof AccessDeniedException)
             return new TransientDiskException("this process may not access " + message, failure);
-        if (reason == null) return failure;
-        if (DiskFullException.MESSAGES.contains(reason)) return new DiskFullException(message, failure);
-        return TRANSIENT_MESSAGES.contains(reason) ? new TransientDiskException(message, failure) : failure;
+        if (Errno.isReasonOf(failure, Errno.ENOSPC, Errno.EDQUOT)) return new DiskFullException(message, failure);
+        boolean mayPass =
+                Errno.isReasonOf(failure, Errno.EMFILE, Errno.ENFILE, Errno.ENOMEM, Errno.EAGAIN, Errno.EINTR);
+        return mayPass ? new TransientDiskException(message, failure) : failure;
     }
 
     /// Returns a [BadSectorException] if the disk could not read the bytes, or their checksum was wrong; else
     /// the failure itself.
     static IOException asBadSector(IOException failure, long positionBytes) {
-        var message = String.valueOf(failure.getMessage());
-        if (!READ_ERROR_MESSAGES.contains(message)) return failure;
-        return new BadSectorException("%s at position %d".formatted(message, positionBytes), failure);
+        if (!Errno.isReasonOf(failure, Errno.EIO, Errno.ENODATA, Errno.EREMOTEIO, Errno.EILSEQ)) return failure;
+        return new BadSectorException("%s at position %d".formatted(failure.getMessage(), positionBytes), failure);
     }
 
     private static @Nullable FileChannel openNullDevice() {

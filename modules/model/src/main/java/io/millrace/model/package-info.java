@@ -10,6 +10,7 @@
 /// - `access`: ACLs, and what they allow
 /// - `retention`: what consumers keep from being deleted
 /// - `metrics`: the interface for reporting metrics
+/// - `system`: errors of the operating system
 ///
 /// What it is for:
 ///

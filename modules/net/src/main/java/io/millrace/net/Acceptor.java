@@ -1,6 +1,7 @@
 package io.millrace.net;
 
 import io.millrace.model.metrics.Metrics.Counter;
+import io.millrace.model.system.Errno;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -280,7 +281,7 @@ final class Acceptor extends SelectionHandler implements ConnectionOwner {
         if (closed || key == null) return;
         shared.metrics().countAcceptFailure();
         var message = String.valueOf(failure.getMessage());
-        var advice = message.startsWith("Too many open files")
+        var advice = Errno.isReasonOf(failure, Errno.EMFILE, Errno.ENFILE)
                 ? "; raise the limit (ulimit -n, LimitNOFILE), or lower max.connections"
                 : "";
         acceptingDriver.log(

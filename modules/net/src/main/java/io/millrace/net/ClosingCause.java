@@ -1,5 +1,6 @@
 package io.millrace.net;
 
+import io.millrace.model.system.Errno;
 import java.io.IOException;
 import javax.net.ssl.SSLException;
 
@@ -16,9 +17,8 @@ record ClosingCause(CloseReason reason, String details) {
     }
 
     /// Distinguishes a disconnect, which is normal, from a failed read of a file region, which is not. Both are an
-    /// [IOException]; only the message tells them apart.
+    /// [IOException]; only the error of the system tells them apart.
     private static boolean isDisconnect(IOException e) {
-        var message = String.valueOf(e.getMessage());
-        return message.startsWith("Connection reset") || message.startsWith("Broken pipe");
+        return Errno.isReasonOf(e, Errno.ECONNRESET, Errno.EPIPE);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.net;
 
+import io.millrace.model.system.Errno;
 import io.millrace.net.DialHandler.EndReason;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -182,6 +183,6 @@ final class Connector extends SelectionHandler implements ConnectionOwner, Outbo
 
     /// The JDK reports a connect timeout of the kernel as a [ConnectException] too; that is no refusal.
     private static boolean isRefusal(IOException e) {
-        return e instanceof ConnectException && !String.valueOf(e.getMessage()).contains("timed out");
+        return e instanceof ConnectException && Errno.isReasonOf(e, Errno.ECONNREFUSED);
     }
 }

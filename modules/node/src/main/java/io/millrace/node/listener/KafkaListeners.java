@@ -6,6 +6,7 @@ import io.millrace.config.HostPort;
 import io.millrace.config.ListenerSpec;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.model.Clock;
+import io.millrace.model.system.Errno;
 import io.millrace.net.ConnectionRates;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.FrameHandler;
@@ -239,7 +240,7 @@ public final class KafkaListeners {
     }
 
     private static StartupException bindFailure(String address, IOException e) {
-        if (String.valueOf(e.getMessage()).contains("Cannot assign requested address"))
+        if (Errno.isNamedIn(e, Errno.EADDRNOTAVAIL))
             return new StartupException(
                     "cannot listen on %s: this machine has no such address; choose another --listen".formatted(address),
                     e);

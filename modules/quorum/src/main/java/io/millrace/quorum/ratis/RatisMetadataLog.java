@@ -1,6 +1,7 @@
 package io.millrace.quorum.ratis;
 
 import io.millrace.model.Promise;
+import io.millrace.model.system.Errno;
 import io.millrace.quorum.MetadataLog;
 import io.millrace.quorum.RaftTransport;
 import io.millrace.quorum.UnusableLogException;
@@ -228,11 +229,9 @@ public final class RatisMetadataLog implements MetadataLog {
     /// files, or no permission.
     static boolean mayPass(Throwable thrown) {
         for (var cause = thrown; cause != null; cause = cause.getCause()) {
-            boolean isRefused = cause instanceof AccessDeniedException
-                    || String.valueOf(cause.getMessage()).contains("Too many open files");
-            if (isRefused) return true;
+            if (cause instanceof AccessDeniedException) return true;
         }
-        return RatisStateMachine.isOutOfSpace(thrown);
+        return Errno.isNamedIn(thrown, Errno.EMFILE, Errno.ENFILE) || RatisStateMachine.isOutOfSpace(thrown);
     }
 
     @Override

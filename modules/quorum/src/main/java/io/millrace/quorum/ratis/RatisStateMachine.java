@@ -1,5 +1,6 @@
 package io.millrace.quorum.ratis;
 
+import io.millrace.model.system.Errno;
 import io.millrace.quorum.MetadataLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -223,13 +224,8 @@ final class RatisStateMachine extends BaseStateMachine {
         reportFailure(RatisMetadataLog.cause(cause), isOutOfSpace(cause));
     }
 
-    /// Checks the error messages of the operating system, because Java has no exception type for this.
     static boolean isOutOfSpace(Throwable cause) {
-        for (var each = cause; each != null; each = each.getCause()) {
-            var message = String.valueOf(each.getMessage());
-            if (message.contains("No space left on device") || message.contains("Disk quota exceeded")) return true;
-        }
-        return false;
+        return Errno.isNamedIn(cause, Errno.ENOSPC, Errno.EDQUOT);
     }
 
     private void reportFailure(String why, boolean isDiskFull) {
