@@ -30,6 +30,8 @@ final class CleanableLog {
     /// Creates a compaction; empty when there is nothing to compact or another one is running. [#endCompaction]
     /// ends it.
     Optional<Cleaner> startCompaction(long stableOffset, Cleaner.Resources resources, long nowMs) {
+        // without a purge point of its own in the checkpoint, all that is compacted would count as purged
+        log.purges().raiseTo(0);
         return segmentReplacement
                 .startCompaction(log.config(), log.startOffset(), cleanableEnd(stableOffset))
                 .map(plan -> new Cleaner(this, partitionDir, plan, resources, nowMs));
@@ -48,6 +50,12 @@ final class CleanableLog {
         return log.isUsable() && segmentReplacement.isCompacting();
     }
 
+    /// The next segment lacks tombstones or markers up to `end`. The checkpoints must be written before it is
+    /// published.
+    void beforePurge(long end) {
+        if (isCompacting()) log.purges().raiseTo(end);
+    }
+
     /// Makes a compacted segment, complete and synced, the version that recovery uses. Any thread.
     ///
     /// @return false when the compaction was cancelled
@@ -56,8 +64,11 @@ final class CleanableLog {
     }
 
     /// Replaces the old segments with the compacted one, unless the compaction was cancelled.
-    void swapIn(List<ClosedSegment> old, Segment cleaned) throws IOException {
+    ///
+    /// @param isPurged whether it lacks tombstones or markers whose horizon has passed
+    void swapIn(List<ClosedSegment> old, Segment cleaned, boolean isPurged) throws IOException {
         if (!log.isUsable()) return;
+        if (isPurged) log.purges().nextVersion();
         log.lifecycle().runOrFail(() -> {
             segmentReplacement.swapIn(old, cleaned).ifPresent(log::deleteLater);
             log.reader().releaseRemoved();

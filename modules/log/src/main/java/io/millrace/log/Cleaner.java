@@ -1,5 +1,6 @@
 package io.millrace.log;
 
+import io.millrace.log.compaction.CleanedSegment;
 import io.millrace.log.compaction.CleaningPlan;
 import io.millrace.log.compaction.CleaningResult;
 import io.millrace.log.compaction.CleaningResult.Outcome;
@@ -44,11 +45,8 @@ public final class Cleaner {
         record Done(CleaningResult result) implements Step {}
     }
 
-    /// How batches are read and filtered, and the limits of the key map.
-    ///
-    /// @param mapBytes   maximum memory for the map of keys
-    /// @param loadFactor how full the map may get, between 0 and 1
-    record Resources(RecordReader reader, BatchFilter filter, long mapBytes, double loadFactor) {}
+    /// How batches are read and filtered, and within which limits.
+    record Resources(RecordReader reader, BatchFilter filter, LogCleaner.Limits limits) {}
 
     /// A phase of the compaction. A run may set the next phase.
     private interface Phase {
@@ -66,6 +64,9 @@ public final class Cleaner {
     private @Nullable OffsetMapBuilder mapBuilder;
     private @Nullable SegmentRewriter segmentRewriter;
     private Sizes sizes = Sizes.NONE;
+
+    /// What the groups before the current group have purged; see [CleaningRules#purgedEnd].
+    private long purgedEnd;
 
     /// @param nowMs the date of the `UptimeClock`, by which delete horizons expire
     Cleaner(CleanableLog log, PartitionDir partitionDir, CleaningPlan plan, Resources resources, long nowMs) {
@@ -90,8 +91,8 @@ public final class Cleaner {
     /// compaction may have removed the batches.
     private Step start() throws IOException {
         partitionDir.checkpoints().write();
-        var map =
-                new OffsetMap(resources.mapBytes(), resources.loadFactor(), plan.endOffset() - plan.firstDirtyOffset());
+        var limits = resources.limits();
+        var map = new OffsetMap(limits.mapBytes(), limits.loadFactor(), plan.endOffset() - plan.firstDirtyOffset());
         var builder = new OffsetMapBuilder(partitionDir.disk(), plan, map, resources.reader());
         mapBuilder = builder;
         phase = () -> buildMap(builder, map);
@@ -102,13 +103,15 @@ public final class Cleaner {
         if (builder.step(STEP_BYTES)) return MORE;
         long cleanedEnd = builder.coveredEnd();
         if (cleanedEnd <= plan.firstDirtyOffset()) return new Step.Done(CleaningResult.of(Outcome.NOTHING_TO_DO));
-        var rules = new CleaningRules(plan, map, cleanedEnd, nowMs, resources.reader());
+        var rules =
+                new CleaningRules(plan, map, cleanedEnd, resources.limits().maxPurgedEnd(), nowMs, resources.reader());
         var markers = new MarkerLookahead(partitionDir.disk(), plan.allSegments(), resources.reader());
         var rewriter =
                 new SegmentRewriter(partitionDir, plan, plan.groups(cleanedEnd), rules, markers, resources.filter());
         segmentRewriter = rewriter;
         phase = () -> rewrite(
                 rewriter,
+                rules,
                 () -> new CleaningResult(
                         Outcome.CLEANED,
                         plan.firstDirtyOffset(),
@@ -119,30 +122,43 @@ public final class Cleaner {
         return MORE;
     }
 
-    private Step rewrite(SegmentRewriter rewriter, Supplier<CleaningResult> result)
+    private Step rewrite(SegmentRewriter rewriter, CleaningRules rules, Supplier<CleaningResult> result)
             throws IOException, MalformedRecords {
         if (!rewriter.hasNext()) return checkpointProgress(result.get());
         var cleaned = rewriter.step(STEP_BYTES);
         if (cleaned == null) return MORE;
 
         cleaned.finish();
-        var segment = cleaned.segment();
-        sizes = sizes.plus(cleaned.replaced(), segment.sizeBytes());
+        sizes = sizes.plus(cleaned.replaced(), cleaned.segment().sizeBytes());
         if (!cleaned.isChanged()) {
             cleaned.discard();
             rewriter.nextGroup();
             return MORE;
         }
-        if (!log.publish(segment)) return abort();
+        Phase next = () -> rewrite(rewriter, rules, result);
+        if (rules.purgedEnd() == purgedEnd) return install(rewriter, cleaned, false, next);
+
+        // the purge point is on the disk before the segment that lacks the tombstones
+        purgedEnd = rules.purgedEnd();
+        phase = () -> {
+            partitionDir.checkpoints().write();
+            return install(rewriter, cleaned, true, next);
+        };
+        return new Step.OnLoop(() -> log.beforePurge(rules.purgedEnd()));
+    }
+
+    private Step install(SegmentRewriter rewriter, CleanedSegment cleaned, boolean isPurged, Phase next)
+            throws IOException {
+        if (!log.publish(cleaned.segment())) return abort();
         rewriter.nextGroup();
-        phase = () -> completeSwap(rewriter, result);
-        return new Step.OnLoop(() -> log.swapIn(cleaned.replaced(), segment));
+        phase = () -> completeSwap(next);
+        return new Step.OnLoop(() -> log.swapIn(cleaned.replaced(), cleaned.segment(), isPurged));
     }
 
     /// Syncs the directory after the swap, then gives the new files their final names on the log's loop.
-    private Step completeSwap(SegmentRewriter rewriter, Supplier<CleaningResult> result) throws IOException {
+    private Step completeSwap(Phase next) throws IOException {
         partitionDir.disk().syncDirectory(partitionDir.path());
-        phase = () -> rewrite(rewriter, result);
+        phase = next;
         return new Step.OnLoop(log::completeSwap);
     }
 

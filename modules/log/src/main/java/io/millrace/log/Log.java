@@ -38,6 +38,7 @@ public final class Log {
     private final ProducerStateTable producers;
     private final EpochHistory epochs;
     private final LogStart logStart;
+    private final Purges purges;
     private final LogTail tail;
     private final BackgroundSync backgroundSync;
     private final FlushScheduler flushScheduler;
@@ -68,6 +69,7 @@ public final class Log {
         this.producers = components.producers();
         this.epochs = components.epochs();
         this.logStart = new LogStart(components, recovered.startOffset());
+        this.purges = new Purges(partitionDir, segments.active().endOffset());
         this.tail = new LogTail(components, config.durability(), recovered.durablePoint(), commits, loop);
         this.backgroundSync = new BackgroundSync(partitionDir, recovered.recoveryPoint());
         this.flushScheduler = new FlushScheduler(components, backgroundSync);
@@ -151,6 +153,16 @@ public final class Log {
 
     public EpochHistory epochs() {
         return epochs;
+    }
+
+    /// Up to where the log may lack tombstones and transaction markers.
+    public Purges purges() {
+        return purges;
+    }
+
+    /// Up to where this log has been compacted, or copied from a log that was purged.
+    public long compactedEnd() {
+        return Math.max(purges.point().end(), partitionDir.checkpoints().firstDirtyOffset(name()));
     }
 
     /// Appends under the latest epoch of [#epochs].
@@ -266,6 +278,12 @@ public final class Log {
     ///     from [#readProducerSnapshot]; null if it is unknown
     public void truncateFullyAndStartAt(long newStartOffset, @Nullable ByteBuffer producerSnapshot) throws IOException {
         truncation.truncateFullyAndStartAt(newStartOffset, producerSnapshot);
+    }
+
+    /// Deletes all records, and continues with an empty log at [#firstStoredOffset] in which no transaction is open.
+    /// Waits for the disk.
+    public void startAnew() throws IOException {
+        truncation.startAnew();
     }
 
     /// Applies new settings.

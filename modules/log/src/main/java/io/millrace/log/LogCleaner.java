@@ -34,11 +34,21 @@ public final class LogCleaner {
     /// @param mapBytes          maximum memory for the map of keys
     /// @param loadFactor        how full the map may get, between 0 and 1
     /// @param maxBytesPerSecond maximum average read rate
-    public record Limits(long mapBytes, double loadFactor, double maxBytesPerSecond) {
+    /// @param maxPurgedEnd      tombstones and transaction markers from this offset on are kept, however old
+    public record Limits(long mapBytes, double loadFactor, double maxBytesPerSecond, long maxPurgedEnd) {
+
+        /// With no limit to what is purged.
+        public Limits(long mapBytes, double loadFactor, double maxBytesPerSecond) {
+            this(mapBytes, loadFactor, maxBytesPerSecond, Long.MAX_VALUE);
+        }
+
+        public Limits withMaxPurgedEnd(long end) {
+            return new Limits(mapBytes, loadFactor, maxBytesPerSecond, end);
+        }
 
         /// The share of one of several log directories, which are compacted at the same time.
         public Limits dividedBy(int directories) {
-            return new Limits(mapBytes / directories, loadFactor, maxBytesPerSecond / directories);
+            return new Limits(mapBytes / directories, loadFactor, maxBytesPerSecond / directories, maxPurgedEnd);
         }
     }
 
@@ -107,7 +117,7 @@ public final class LogCleaner {
             Executor loop,
             Consumer<CleaningResult> whenDone) {
         if (!log.isUsable() || !steps.tryBegin()) return false;
-        var resources = new Cleaner.Resources(reader, filter, limits.mapBytes(), limits.loadFactor());
+        var resources = new Cleaner.Resources(reader, filter, limits);
         var cleaner = log.cleanableLog()
                 .startCompaction(stableOffset, resources, logDir.uptimeClock().timestampMs());
         if (cleaner.isEmpty()) {

@@ -62,11 +62,23 @@ final class LogTruncation {
         LOG.info("deleted all records of {} up to offset {}; it starts at {}", log.name(), before, newStartOffset);
     }
 
+    /// See [Log#startAnew]. The truncation restores the state of the producers at the first offset.
+    void startAnew() throws IOException {
+        long first = log.firstStoredOffset();
+        if (first < log.endOffset()) run(() -> log.deleteLater(removeFrom(first)));
+        var producers = components.producers().toSnapshot().stream()
+                .map(ProducerSnapshot.Entry::withoutTransaction)
+                .toList();
+        run(() -> log.deleteLater(removeAll(first, producers)));
+    }
+
     private void run(IoTask truncation) throws IOException {
         log.lifecycle().ensureUsable();
         log.write();
         log.reader().invalidate();
         log.lifecycle().runOrFail(truncation);
+        log.purges().lowerTo(log.endOffset());
+        log.purges().nextVersion();
         tail.commitUnsynced(log.recoveryPoint());
     }
 
@@ -101,6 +113,7 @@ final class LogTruncation {
     /// @return files that can be deleted
     private List<Path> removeAll(long newStartOffset, List<ProducerSnapshot.Entry> producers) throws IOException {
         segmentReplacement.cancel();
+        segmentReplacement.onTruncated(newStartOffset);
         var truncation = new SegmentTruncation(components.partitionDir(), components.producers());
         // before the start offset: once the log starts there, it does not ask for the producers again
         truncation.writeProducers(producers, newStartOffset);

@@ -85,7 +85,7 @@ public final class RepairableLog {
 
     /// Replaces the corrupt segment by the repaired one, unless that was cancelled.
     public void swapIn(ClosedSegment corruptSegment, Segment repaired) throws IOException {
-        log.cleanableLog().swapIn(List.of(corruptSegment), repaired);
+        log.cleanableLog().swapIn(List.of(corruptSegment), repaired, false);
     }
 
     /// Completes [#swapIn], after the directory was synced.

@@ -19,6 +19,7 @@
 /// - [FlushScheduler], [BackgroundSync]: flushing in the background, and the recovery point
 /// - [EpochHistory], [EpochEnd]: leader epochs
 /// - [LogCleaner], [Cleaner], [BackgroundSteps]: running compactions, one at a time
+/// - [Purges]: up to where tombstones and transaction markers may be missing
 /// - [CleanableLog], [RepairableLog], [SegmentReplacement]: putting rewritten segments into the log
 ///
 /// A log is made of the packages `config`, `index`, `segment`, `read`, `producer`, `compaction` and `quarantine`.

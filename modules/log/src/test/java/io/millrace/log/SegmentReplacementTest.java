@@ -602,7 +602,8 @@ class SegmentReplacementTest {
         log.put("a=1");
         log.put("a=2");
         log.roll();
-        var resources = new Cleaner.Resources(CompactionFixture.READER, CompactionFixture.FILTER, 1 << 20, 0.9);
+        var resources =
+                new Cleaner.Resources(CompactionFixture.READER, CompactionFixture.FILTER, CompactionFixture.LIMITS);
         log.rig
                 .log()
                 .cleanableLog()

@@ -12,7 +12,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Five offsets for each partition that survive a restart, with one checkpoint file each:
+/// Six offsets for each partition that survive a restart, with one checkpoint file each:
 ///
 /// | File | Offset |
 /// |---|---|
@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /// | `durable-offset-checkpoint` | end of the durable records; the write-ahead log may have a later one |
 /// | `log-start-offset-checkpoint` | the start of the log |
 /// | `cleaner-offset-checkpoint` | the log was compacted up to here |
+/// | `purge-offset-checkpoint` | the log may lack tombstones and transaction markers up to here |
 /// | `replication-offset-checkpoint` | the high watermark |
 ///
 /// Thread-safe. Changes are written together, within about a second; [#write] writes them at once. A recovery
@@ -32,6 +33,7 @@ public final class OffsetCheckpoints {
     public static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
     static final String DURABLE_POINTS = "durable-offset-checkpoint";
     static final String CLEANER_OFFSETS = "cleaner-offset-checkpoint";
+    static final String PURGE_OFFSETS = "purge-offset-checkpoint";
 
     private static final long WRITE_DELAY_MS = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpoints.class);
@@ -43,6 +45,7 @@ public final class OffsetCheckpoints {
     private final OffsetCheckpointFile durablePoints;
     private final OffsetCheckpointFile recoveryPoints;
     private final OffsetCheckpointFile firstDirtyOffsets;
+    private final OffsetCheckpointFile purgedEnds;
     private final OffsetCheckpointFile highWatermarks;
 
     /// In write order. A high watermark is written before a recovery point that was set after it.
@@ -63,8 +66,10 @@ public final class OffsetCheckpoints {
         this.durablePoints = new OffsetCheckpointFile(disk, dir.resolve(DURABLE_POINTS));
         this.recoveryPoints = new OffsetCheckpointFile(disk, dir.resolve(RECOVERY_POINTS));
         this.firstDirtyOffsets = new OffsetCheckpointFile(disk, dir.resolve(CLEANER_OFFSETS));
+        this.purgedEnds = new OffsetCheckpointFile(disk, dir.resolve(PURGE_OFFSETS));
         this.highWatermarks = new OffsetCheckpointFile(disk, dir.resolve(HIGH_WATERMARKS));
-        this.files = List.of(startOffsets, durablePoints, highWatermarks, recoveryPoints, firstDirtyOffsets);
+        this.files =
+                List.of(startOffsets, durablePoints, highWatermarks, recoveryPoints, purgedEnds, firstDirtyOffsets);
     }
 
     public synchronized long recoveryPoint(PartitionName name) {
@@ -101,6 +106,17 @@ public final class OffsetCheckpoints {
         return firstDirtyOffsets.get(name);
     }
 
+    /// The offset up to which the log may lack tombstones and transaction markers. If none is stored, because an
+    /// earlier release compacted the log or the file was corrupt, that may be all that was compacted.
+    public synchronized long purgedEnd(PartitionName name) {
+        return purgedEnds.contains(name) ? purgedEnds.get(name) : firstDirtyOffset(name);
+    }
+
+    /// The purged end on the disk; 0 if there is none.
+    public synchronized long writtenPurgedEnd(PartitionName name) {
+        return purgedEnds.writtenOffset(name);
+    }
+
     /// The high watermark, or a lower offset. The replicas correct a value that is too low.
     public synchronized long highWatermark(PartitionName name) {
         return highWatermarks.get(name);
@@ -113,6 +129,10 @@ public final class OffsetCheckpoints {
 
     public synchronized void setFirstDirtyOffset(PartitionName name, long offset) {
         if (firstDirtyOffsets.put(name, offset)) writeSoon();
+    }
+
+    public synchronized void setPurgedEnd(PartitionName name, long offset) {
+        if (purgedEnds.put(name, offset)) writeSoon();
     }
 
     public synchronized void setHighWatermark(PartitionName name, long offset) {

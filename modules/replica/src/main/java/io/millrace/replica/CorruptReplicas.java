@@ -83,7 +83,9 @@ final class CorruptReplicas {
                 partition,
                 end,
                 partition.state().leader());
-        return new FollowerState.Action.Truncate(end);
+        // the state of the producers cannot be rebuilt from records whose markers are purged
+        boolean isPurged = end < partition.log().purges().point().end();
+        return isPurged ? new FollowerState.Action.StartAnew() : new FollowerState.Action.Truncate(end);
     }
 
     /// Whether the controller has decided to keep the replica, because no other one has all records.

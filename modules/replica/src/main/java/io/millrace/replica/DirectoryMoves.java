@@ -64,6 +64,8 @@ public final class DirectoryMoves {
         @Nullable
         Log copy;
 
+        PurgeCheck purgeCheck = new PurgeCheck();
+
         /// Whether the copy was synced after it had caught up, so that the rest takes little time.
         boolean isFlushed;
 
@@ -166,6 +168,8 @@ public final class DirectoryMoves {
     }
 
     private void deleteCopy(Move move) {
+        var partition = partitions.find(move.id);
+        if (partition != null) partition.maintenance().onMoveEnded();
         context.logDirectories().copies().delete(move.id, move.topic, move.target);
     }
 
@@ -207,7 +211,7 @@ public final class DirectoryMoves {
                 retry(move, RETRY_NS); // the rest of the disk is reserved
                 return;
             }
-            if (!align(move, logs, partition)) return;
+            if (!align(move, logs, partition) || !checkPurges(move, copy, partition)) return;
             logs.advanceStart();
             if (!logs.hasAllWritten()) read(move, partition, logs);
             else if (!move.isFlushed) flush(move, copy);
@@ -242,8 +246,27 @@ public final class DirectoryMoves {
                 truncation = log ->
                         log.truncateFullyAndStartAt(start, partition.log().readProducerSnapshot(start));
         }
-        runBlocking(move, copy, truncation, () -> copyNext(move));
+        truncate(move, copy, truncation);
         return false;
+    }
+
+    /// Makes sure that the copy misses no tombstone or marker that compaction has purged from the log.
+    ///
+    /// @return whether that is so already; otherwise the move continues when it is
+    private boolean checkPurges(Move move, Log copy, Partition partition) {
+        partition.maintenance().onCopying(context.nodeId(), copy.endOffset());
+        var verdict = move.purgeCheck.check(copy, partition.log().purges().point());
+        switch (verdict) {
+            case APPEND -> {}
+            case WAIT -> retry(move, SHORT_RETRY_NS);
+            case START_ANEW -> truncate(move, copy, Log::startAnew);
+        }
+        return verdict == PurgeCheck.Verdict.APPEND;
+    }
+
+    private void truncate(Move move, Log copy, LogDirectory.BlockingOperation truncation) {
+        move.purgeCheck = new PurgeCheck();
+        runBlocking(move, copy, truncation, () -> copyNext(move));
     }
 
     private void runBlocking(Move move, Log log, LogDirectory.BlockingOperation operation, Runnable next) {

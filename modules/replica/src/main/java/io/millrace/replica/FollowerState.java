@@ -2,6 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.log.Log;
 import io.millrace.model.PartitionId;
+import io.millrace.model.PurgePoint;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.rpc.DurableOffset;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 ///    commits would wait for it until it counts as lagging.
 /// 4. Consumers here see only committed records: those below the leader's high watermark that are durable here.
 ///    They see nothing while this log starts before the leader's, since the two may differ there.
+/// 5. No tombstone or transaction marker is missing for a record in this log ([PurgeCheck]).
 final class FollowerState {
 
     /// What to do after a fetch response has been applied.
@@ -44,6 +46,10 @@ final class FollowerState {
         /// @param producerSnapshot the state of the producers at `start`; null if it is unknown
         record Restart(long start, @Nullable ByteBuffer producerSnapshot) implements Action {}
 
+        /// The log must be cleared and copied again: it cannot be continued so that readers get the same as from the
+        /// leader's compacted log.
+        record StartAnew() implements Action {}
+
         /// Try again later; `reason` is a clause for the log.
         record Backoff(String reason) implements Action {}
     }
@@ -53,6 +59,7 @@ final class FollowerState {
     private final Partition partition;
     private final Log log;
     private final PartitionLeadership leadership;
+    private final PurgeCheck purgeCheck;
     private final FetchedBacklog backlog = new FetchedBacklog();
     private int failures;
 
@@ -68,10 +75,11 @@ final class FollowerState {
     /// The size of the next batch if it did not fit into the last response, else 0.
     private int incompleteBatchBytes;
 
-    FollowerState(Partition partition, Log log, PartitionLeadership leadership) {
+    FollowerState(Partition partition, Log log, PartitionLeadership leadership, PurgeCheck purgeCheck) {
         this.partition = partition;
         this.log = log;
         this.leadership = leadership;
+        this.purgeCheck = purgeCheck;
     }
 
     PartitionId id() {
@@ -141,6 +149,8 @@ final class FollowerState {
 
         var restoration = partition.role().restoration();
         if (restoration != null) return restoration;
+        var obstacle = checkPurges(fetched.purgePoint());
+        if (obstacle != null) return obstacle;
         isConfirmed = true;
         leaderHighWatermark = Math.max(leaderHighWatermark, fetched.highWatermark());
         leaderLogStart = Math.max(leaderLogStart, fetched.logStartOffset());
@@ -158,6 +168,25 @@ final class FollowerState {
         boolean hasMore =
                 log.endOffset() < leaderHighWatermark || fetched.records().remaining() >= maxBytes;
         return new Action.Continue(hasMore);
+    }
+
+    /// What has to be done before records of the leader are appended; null if nothing.
+    private @Nullable Action checkPurges(PurgePoint leaderPoint) {
+        return switch (purgeCheck.check(log, leaderPoint)) {
+            case APPEND -> null;
+            case WAIT -> new Action.Backoff("the purge point is being written");
+            case START_ANEW -> {
+                // the leader purges only what is committed, so this node has not heard yet that it is out of sync
+                if (isInSyncOrEligible()) yield new Action.Backoff("the leader has purged what is missing here");
+                LOG.info(
+                        "{}: copying the partition anew, because this replica ends at offset {}, and tombstones or"
+                                + " transaction markers up to offset {} have expired",
+                        this,
+                        log.endOffset(),
+                        leaderPoint.end());
+                yield new Action.StartAnew();
+            }
+        };
     }
 
     /// Truncates to the end of the largest epoch that both logs have, in the shorter of the two: up to there they
@@ -180,7 +209,7 @@ final class FollowerState {
             return new Action.Backoff(
                     "the logs diverge at %d, and this one ends at %d".formatted(commonEnd, log.endOffset()));
         }
-        if (end >= partition.highWatermark()) return new Action.Truncate(end);
+        if (end >= partition.highWatermark()) return truncation(end);
         if (isInSyncOrEligible()) {
             LOG.error(
                     "{}: the leader has no records from offset {} on, but they are committed up to {}: not truncating",
@@ -194,7 +223,12 @@ final class FollowerState {
                 this,
                 end,
                 partition.highWatermark() - 1);
-        return new Action.Truncate(end);
+        return truncation(end);
+    }
+
+    /// Compaction has removed records before `end` because of later records, which the leader does not have.
+    private Action truncation(long end) {
+        return end < log.compactedEnd() && !isInSyncOrEligible() ? new Action.StartAnew() : new Action.Truncate(end);
     }
 
     private Action onOutOfRange(FetchedPartition fetched) {

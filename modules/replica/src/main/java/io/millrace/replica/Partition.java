@@ -70,7 +70,7 @@ public final class Partition {
         this.role = new ReplicaRole(this, log, leadership, replication);
         this.config = config;
         this.metrics = new PartitionMetrics(topicMetrics, log.sizeBytes());
-        this.maintenance = new PartitionMaintenance(this, log);
+        this.maintenance = new PartitionMaintenance(this, log, replication);
         this.partitionReader = new PartitionReader(this, log, new CorruptionDetector(this, log, replication));
         this.commitProgress = new CommitProgress(this, log, role, replication);
         this.fetchWaiters = commitProgress.fetchWaiters();

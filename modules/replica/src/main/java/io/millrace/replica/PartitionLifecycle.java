@@ -215,6 +215,7 @@ final class PartitionLifecycle {
             case FollowerState.Action.Truncate(long end) -> log -> log.truncateTo(end);
             case FollowerState.Action.Restart(long start, var producers) ->
                 log -> log.truncateFullyAndStartAt(start, producers);
+            case FollowerState.Action.StartAnew _ -> Log::startAnew;
             case FollowerState.Action.Continue _, FollowerState.Action.Backoff _ -> _ -> {};
         };
         slot.partition = null;

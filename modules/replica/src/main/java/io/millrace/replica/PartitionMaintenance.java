@@ -14,13 +14,16 @@ final class PartitionMaintenance {
 
     private final Partition partition;
     private final Log log;
+    private final ShardReplication replication;
+    private final PurgeHolds purgeHolds = new PurgeHolds();
 
     /// Whether the log must be verified soon.
     private boolean isSuspect;
 
-    PartitionMaintenance(Partition partition, Log log) {
+    PartitionMaintenance(Partition partition, Log log, ShardReplication replication) {
         this.partition = partition;
         this.log = log;
+        this.replication = replication;
     }
 
     /// A read of the log failed, or a follower cannot use what it gets: verify the log soon.
@@ -83,11 +86,33 @@ final class PartitionMaintenance {
         return Math.min(partition.highWatermark(), partition.lastStableOffset());
     }
 
+    /// A follower copies the log from `offset` on, or this node does, to another directory.
+    void onCopying(int node, long offset) {
+        if (isCompacted())
+            purgeHolds.onCopying(node, offset, replication.clock().monotonicNs());
+    }
+
+    /// This node does not copy the log to another directory any more.
+    void onMoveEnded() {
+        purgeHolds.release(partition.leadership().nodeId());
+    }
+
+    private long maxPurgedEnd() {
+        return purgeHolds.maxPurgedEnd(
+                log.purges().point().end(), this::isCopying, replication.clock().monotonicNs());
+    }
+
+    private boolean isCopying(int node) {
+        if (node == partition.leadership().nodeId()) return true;
+        return partition.isLeader() && partition.state().replicas().contains(node) && replication.isUp(node);
+    }
+
     /// Compacts the log. Completes with the outcome.
     Promise<Outcome> compact(LogCleaner cleaner, LogCleaner.Limits limits, BatchCodecs codecs, Loop loop) {
         var promise = new Promise<Outcome>();
+        var held = limits.withMaxPurgedEnd(maxPurgedEnd());
         boolean isStarted =
-                cleaner.startCompaction(log, stableOffset(), limits, codecs.reader(), codecs.filter(), loop, result -> {
+                cleaner.startCompaction(log, stableOffset(), held, codecs.reader(), codecs.filter(), loop, result -> {
                     partition.publishSize();
                     promise.complete(result.outcome());
                 });

@@ -7,6 +7,7 @@ import io.millrace.log.index.AbortedTransaction;
 import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogReadResult;
 import io.millrace.log.read.LogSlice;
+import io.millrace.model.PurgePoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class PartitionReader {
         var error = checkReader(reader);
         if (error != Errors.NONE) return new ReadResult.Refused(error, -1, -1);
         if (reader instanceof ReadContext.Follower follower) {
+            partition.maintenance().onCopying(follower.node(), offset);
             long first = log.firstStoredOffset();
             var divergence = offset < first ? null : findDivergence(follower.lastEpoch(), offset);
             if (divergence != null) return divergence;
@@ -109,7 +111,13 @@ public final class PartitionReader {
                 partition.highWatermark(),
                 partition.lastStableOffset(),
                 log.startOffset(),
-                isReadCommitted(reader) ? List.of() : null);
+                isReadCommitted(reader) ? List.of() : null,
+                purgePoint());
+    }
+
+    /// Up to where the log may lack tombstones and transaction markers.
+    public PurgePoint purgePoint() {
+        return log.purges().point();
     }
 
     /// See [Log#readProducerSnapshot]. Blocks; any thread.
@@ -180,7 +188,7 @@ public final class PartitionReader {
                 highWatermark == UNKNOWN_HIGH_WATERMARK ? UNKNOWN_HIGH_WATERMARK : partition.lastStableOffset();
         List<AbortedTransaction> aborted = null;
         if (isReadCommitted(reader)) aborted = slice == null ? List.of() : slice.abortedTransactions();
-        return new ReadResult.Records(slice, highWatermark, lastStableOffset, log.startOffset(), aborted);
+        return new ReadResult.Records(slice, highWatermark, lastStableOffset, log.startOffset(), aborted, purgePoint());
     }
 
     private static boolean isReadCommitted(ReadContext reader) {

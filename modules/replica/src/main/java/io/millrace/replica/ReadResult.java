@@ -4,6 +4,7 @@ import io.millrace.log.EpochEnd;
 import io.millrace.log.index.AbortedTransaction;
 import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogSlice;
+import io.millrace.model.PurgePoint;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -28,18 +29,25 @@ public sealed interface ReadResult {
     /// @param lastStableOffset likewise
     /// @param aborted          the aborted transactions with records in `slice`, for `read_committed` consumers;
     ///                         null for other readers
+    /// @param purgePoint       that of the log when the records were read
     record Records(
             @Nullable LogSlice slice,
             long highWatermark,
             long lastStableOffset,
             long logStartOffset,
-            @Nullable List<AbortedTransaction> aborted)
+            @Nullable List<AbortedTransaction> aborted,
+            PurgePoint purgePoint)
             implements Done {
 
         /// The same result without records.
         public Records withoutBytes() {
             return new Records(
-                    null, highWatermark, lastStableOffset, logStartOffset, aborted == null ? null : List.of());
+                    null,
+                    highWatermark,
+                    lastStableOffset,
+                    logStartOffset,
+                    aborted == null ? null : List.of(),
+                    purgePoint);
         }
 
         @Override

@@ -18,6 +18,10 @@ final class ReplicaRole {
     private final Partition partition;
     private final Log log;
     private final ShardReplication replication;
+
+    /// Lasts over leader epochs, so that a copy goes on if the same node leads.
+    private final PurgeCheck purgeCheck = new PurgeCheck();
+
     private PartitionLeadership leadership;
     private @Nullable LeaderState leaderState;
     private @Nullable FollowerState followerState;
@@ -67,12 +71,13 @@ final class ReplicaRole {
         if (partition.isOffline()) return;
         if (leadership.isLocalLeader()) {
             log.epochs().assign(leadership.epoch(), log.endOffset());
+            log.purges().lowerTo(log.endOffset()); // higher only after the unclean election of an incomplete copy
             leaderState = new LeaderState(partition.id(), leadership, log.endOffset(), replication.runningNs());
         } else {
             partition.refuseAllWaiters(
                     new Refused(Errors.NOT_LEADER_OR_FOLLOWER, "this node does not lead the partition any more"));
             if (leadership.state().hasLeader() && replication.mayFollow(partition)) {
-                followerState = new FollowerState(partition, log, leadership);
+                followerState = new FollowerState(partition, log, leadership, purgeCheck);
             }
         }
         replication.onEpochStart(partition);

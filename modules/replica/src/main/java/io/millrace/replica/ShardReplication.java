@@ -243,6 +243,11 @@ final class ShardReplication {
         isrUpdater.scheduleCheck(partition);
     }
 
+    /// Whether a node is registered and not fenced.
+    boolean isUp(int node) {
+        return image.get().node(node).filter(known -> !known.isFenced()).isPresent();
+    }
+
     /// See [Shards#isStillLeader].
     Promise<Boolean> isStillLeader(PartitionId partition, int leaderEpoch) {
         var all = shards.get();

@@ -21,6 +21,7 @@
 ///   [CorruptReplicas], [UnopenedReplicas]
 /// - Committed records, and waiting requests: [CommitProgress], [HighWatermark], [OffsetWaiters], [FetchWaiters],
 ///   [RecordDeletions], [ConsumedRecords]
+/// - Copying compacted logs: [PurgeCheck], [PurgeHolds]
 /// - Background work: [CompactionScheduler], [ScrubScheduler]
 @NullMarked
 package io.millrace.replica;

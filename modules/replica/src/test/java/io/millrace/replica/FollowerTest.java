@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.PurgePoint;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.FetchedPartition;
@@ -204,7 +205,15 @@ class FollowerTest extends ReplicationTest {
     void aRestartedLogTakesOverTheLeadersStateOfTheProducers() {
         fetched(batch(0, 1), 3, 0);
         peers.respondToFetch(new FetchedPartition(
-                ORDERS, Errors.OFFSET_OUT_OF_RANGE, 99, 60, -1, -1, NOTHING, producerSnapshot(7, 41, 59)));
+                ORDERS,
+                Errors.OFFSET_OUT_OF_RANGE,
+                99,
+                60,
+                -1,
+                -1,
+                NOTHING,
+                producerSnapshot(7, 41, 59),
+                PurgePoint.NONE));
         fixture.runUntilIdle();
         assertEquals(60, partition().logStartOffset());
         assertEquals(7, partition().producers().getFirst().producerId());

@@ -67,7 +67,8 @@ final class FetchMessages {
                 partition.divergingEpoch().epoch(),
                 partition.divergingEpoch().endOffset(),
                 partition.records() instanceof MemoryRecords records ? records.buffer() : NO_RECORDS,
-                ProducerSnapshotField.read(partition));
+                ProducerSnapshotField.read(partition),
+                PurgePointField.read(partition));
     }
 
     private static List<FetchTopic> topics(Collection<FetchPosition> positions) {

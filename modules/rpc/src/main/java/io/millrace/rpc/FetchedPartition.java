@@ -1,6 +1,7 @@
 package io.millrace.rpc;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.PurgePoint;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///                       has run
 /// @param producerSnapshot the state of the producers at `logStartOffset` if the offset was out of range; null
 ///                       when it is unknown
+/// @param purgePoint that of the leader's log when the records were read
 public record FetchedPartition(
         PartitionId partition,
         Errors code,
@@ -24,7 +26,8 @@ public record FetchedPartition(
         int divergingEpoch,
         long divergingEnd,
         ByteBuffer records,
-        @Nullable ByteBuffer producerSnapshot) {
+        @Nullable ByteBuffer producerSnapshot,
+        PurgePoint purgePoint) {
 
     public FetchedPartition(
             PartitionId partition,
@@ -34,6 +37,15 @@ public record FetchedPartition(
             int divergingEpoch,
             long divergingEnd,
             ByteBuffer records) {
-        this(partition, code, highWatermark, logStartOffset, divergingEpoch, divergingEnd, records, null);
+        this(
+                partition,
+                code,
+                highWatermark,
+                logStartOffset,
+                divergingEpoch,
+                divergingEnd,
+                records,
+                null,
+                PurgePoint.NONE);
     }
 }

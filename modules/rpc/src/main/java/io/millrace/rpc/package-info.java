@@ -21,7 +21,7 @@
 ///   [UserRequest]
 /// - Kafka requests to other brokers: [BrokerClient], [RemoteBrokerClient]
 /// - Replication: [LeaderEndpoint], [RemoteLeaderEndpoint], [FetchPosition], [FetchResult], [FetchedPartition],
-///   [DurableOffset]
+///   [DurableOffset], [ProducerSnapshotField], [PurgePointField]
 ///
 /// Read [PeerServer] and [RpcChannel] first.
 @NullMarked

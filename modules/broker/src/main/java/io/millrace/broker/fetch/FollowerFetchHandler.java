@@ -11,6 +11,7 @@ import io.millrace.request.RequestContext;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.DurableOffsetsMessage;
 import io.millrace.rpc.ProducerSnapshotField;
+import io.millrace.rpc.PurgePointField;
 import io.millrace.rpc.RpcCaller;
 import io.millrace.wire.ZeroCopyRecords;
 import java.nio.ByteBuffer;
@@ -95,7 +96,8 @@ final class FollowerFetchHandler {
     private static PartitionData partitionData(RequestContext context, Outcome outcome) {
         var response = new PartitionData().setAbortedTransactions(null).setRecords(MemoryRecords.EMPTY);
         return switch (outcome.result()) {
-            case ReadResult.Records(var slice, long highWatermark, var _, long start, var _) -> {
+            case ReadResult.Records(var slice, long highWatermark, var _, long start, var _, var purgePoint) -> {
+                PurgePointField.add(response, purgePoint);
                 if (slice != null) {
                     response.setRecords(new ZeroCopyRecords(slice.fileSlice().remainingBytes(), slice.fileSlice()));
                 }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - A record is kept if no later record has its key. A record without a key is removed.
 /// - A tombstone (a record without a value) is kept like any other until the delete horizon has passed, which
-///   its batch gets when it is first compacted.
+///   its batch gets when this log first compacts it. A horizon that was copied from another replica is replaced: it
+///   is by another clock, and readers here may just have read the record that the tombstone deletes.
 /// - Records of aborted transactions are removed. A transaction's marker is kept as long as any batch of the
 ///   transaction existed when this compaction began. After that it gets a delete horizon, and is removed once
 ///   that has passed.
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// - The last batch of a leader epoch is also kept. Kafka removes it. Then a replica that copies the log would
 ///   take the epoch to be longer than it was, and could mistake uncommitted records that another replica wrote
 ///   under that epoch for its own.
+/// - No tombstone or marker is removed at or after `maxPurgedEnd`.
 /// - Batches at or after `cleanedEnd` are not changed.
 ///
 /// Batches must be passed in order, from the start of the log.
@@ -57,6 +59,7 @@ public final class CleaningRules {
     private final CleaningPlan plan;
     private final OffsetMap offsetMap;
     private final long cleanedEnd;
+    private final long maxPurgedEnd;
     private final long nowMs;
     private final RecordReader reader;
 
@@ -64,14 +67,22 @@ public final class CleaningRules {
     private final Set<Long> openTransactions = new HashSet<>();
 
     private long keylessRecords;
+    private long purgedEnd;
 
     /// @param offsetMap the last offset before `cleanedEnd` of every key in the part that was not compacted
     ///                  before
     /// @param nowMs     the date of the `UptimeClock`, by which delete horizons expire
-    public CleaningRules(CleaningPlan plan, OffsetMap offsetMap, long cleanedEnd, long nowMs, RecordReader reader) {
+    public CleaningRules(
+            CleaningPlan plan,
+            OffsetMap offsetMap,
+            long cleanedEnd,
+            long maxPurgedEnd,
+            long nowMs,
+            RecordReader reader) {
         this.plan = plan;
         this.offsetMap = offsetMap;
         this.cleanedEnd = cleanedEnd;
+        this.maxPurgedEnd = maxPurgedEnd;
         this.nowMs = nowMs;
         this.reader = reader;
     }
@@ -103,18 +114,28 @@ public final class CleaningRules {
         if (type == null) return mustKeepBatch(batch, endsSegment) ? UNCHANGED : DROPPED;
         if (type == MarkerLookahead.ControlRecordType.OTHER || openTransactions.remove(batch.producerId()))
             return UNCHANGED;
-        if (batch.hasDeleteHorizon()) {
-            return nowMs >= batch.deleteHorizonMs() ? emptiedOrDropped(batch, endsSegment) : UNCHANGED;
+        if (mayPurge(batch)) {
+            purgedEnd = batch.endOffset();
+            return emptiedOrDropped(batch, endsSegment);
         }
+        if (hasOwnHorizon(batch)) return UNCHANGED;
         var kept = new BitSet();
         kept.set(0);
         return new Verdict.Filtered(kept, newDeleteHorizonMs());
     }
 
+    private boolean hasOwnHorizon(RecordBatch batch) {
+        return batch.hasDeleteHorizon() && batch.endOffset() <= plan.firstDirtyOffset();
+    }
+
+    private boolean mayPurge(RecordBatch batch) {
+        return hasOwnHorizon(batch) && nowMs >= batch.deleteHorizonMs() && batch.endOffset() <= maxPurgedEnd;
+    }
+
     private Verdict decideRecords(RecordBatch batch, boolean endsSegment) throws MalformedRecords {
         var selection = new RecordSelection(batch);
         reader.read(batch, selection);
-        boolean needsHorizon = selection.hasTombstone && !batch.hasDeleteHorizon();
+        boolean needsHorizon = selection.hasTombstone && !hasOwnHorizon(batch);
         if (selection.kept.isEmpty()) return emptiedOrDropped(batch, endsSegment);
         if (selection.kept.cardinality() == selection.recordCount && !needsHorizon) return UNCHANGED;
         if (needsHorizon) return new Verdict.Filtered(selection.kept, newDeleteHorizonMs());
@@ -130,7 +151,7 @@ public final class CleaningRules {
         private boolean hasTombstone;
 
         RecordSelection(RecordBatch batch) {
-            this.keepsTombstones = !batch.hasDeleteHorizon() || nowMs < batch.deleteHorizonMs();
+            this.keepsTombstones = !mayPurge(batch);
         }
 
         @Override
@@ -148,7 +169,10 @@ public final class CleaningRules {
                 keylessRecords++;
                 return false;
             }
-            return record.offset() >= offsetMap.lastOffset(key) && (record.value() != null || keepsTombstones);
+            if (record.offset() < offsetMap.lastOffset(key)) return false;
+            if (record.value() != null || keepsTombstones) return true;
+            purgedEnd = record.offset() + 1;
+            return false;
         }
     }
 
@@ -175,6 +199,11 @@ public final class CleaningRules {
     private long newDeleteHorizonMs() {
         long horizonMs = nowMs + plan.config().compaction().deleteRetentionMs();
         return horizonMs < nowMs ? Long.MAX_VALUE : horizonMs;
+    }
+
+    /// One past the last tombstone or marker that was removed because its horizon had passed; 0 if there is none.
+    public long purgedEnd() {
+        return purgedEnd;
     }
 
     /// Number of records removed because they had no key.

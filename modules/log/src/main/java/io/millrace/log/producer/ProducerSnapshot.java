@@ -41,6 +41,12 @@ public final class ProducerSnapshot {
             int coordinatorEpoch,
             long txnFirstOffset) {
 
+        /// The same batch, of a producer that has no open transaction.
+        public Entry withoutTransaction() {
+            return new Entry(
+                    producerId, epoch, lastSequence, lastOffset, offsetDelta, timestampMs, coordinatorEpoch, -1);
+        }
+
         private boolean isValid() {
             return lastSequence < 0 || (offsetDelta >= 0 && lastOffset >= offsetDelta && lastOffset < Long.MAX_VALUE);
         }

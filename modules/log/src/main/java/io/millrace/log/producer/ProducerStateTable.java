@@ -160,6 +160,10 @@ public final class ProducerStateTable {
         return state != null && state.isInTransaction(epoch);
     }
 
+    public boolean hasOpenTransactions() {
+        return unstableTransactions.firstOpen() != UnstableTransactions.NONE;
+    }
+
     /// Whether any known producer has or had a transaction.
     public boolean hasTransactions() {
         return states.values().stream()

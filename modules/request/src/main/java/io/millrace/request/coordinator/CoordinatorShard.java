@@ -2,10 +2,10 @@ package io.millrace.request.coordinator;
 
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.log.read.ColdLookup;
-import io.millrace.log.read.LogSlice;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.PurgePoint;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.LogRecord;
@@ -75,6 +75,9 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
     /// The transaction verifications in progress, by producer id. A marker that ends the transaction removes the
     /// entry.
     private final Map<Long, Object> verifications = new HashMap<>();
+
+    /// That of the log when the last chunk was replayed.
+    private PurgePoint purgePoint = PurgePoint.NONE;
 
     private boolean isLoaded;
     private boolean isClosed;
@@ -233,7 +236,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
             case ReadResult.Refused refused ->
                 onLoadFailed("reading at offset %d: %s".formatted(offset, refused.code()));
             case ReadResult.Diverged diverged -> onLoadFailed("reading at offset %d: %s".formatted(offset, diverged));
-            case ReadResult.Records records -> replay(partition, offset, records.slice());
+            case ReadResult.Records records -> replay(partition, offset, records);
             case ReadResult.Cold(var lookup) -> loadChunk(partition, offset, lookup);
         }
     }
@@ -254,12 +257,14 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
                         () -> shard.loop().schedule(RETRY_DELAY_NS, () -> replay(partition, offset)));
     }
 
-    private void replay(Partition partition, long offset, @Nullable LogSlice slice) {
+    private void replay(Partition partition, long offset, ReadResult.Records records) {
+        var slice = records.slice();
         if (slice == null) {
             onReplayed(partition, offset);
             return;
         }
         try {
+            checkPurges(partition, offset, records.purgePoint());
             long nextOffset = replayBatches(slice.fileSlice().readFully(), offset);
             Shards.execute(shard, () -> replay(partition, nextOffset));
         } catch (IOException | MalformedRecords e) {
@@ -267,6 +272,13 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
         } finally {
             slice.fileSlice().release();
         }
+    }
+
+    /// A replay that misses a tombstone would bring back a deleted offset or transactional id.
+    private void checkPurges(Partition partition, long offset, PurgePoint current) throws IOException {
+        if (offset > partition.logStartOffset() && current.hasOvertaken(offset, purgePoint))
+            throw new IOException("compaction has purged tombstones meanwhile");
+        purgePoint = current;
     }
 
     /// @return the end offset of the last complete batch

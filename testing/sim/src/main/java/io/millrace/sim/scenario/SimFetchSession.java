@@ -1,6 +1,7 @@
 package io.millrace.sim.scenario;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.PurgePoint;
 import io.millrace.net.Loop;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
@@ -132,7 +133,7 @@ final class SimFetchSession {
             var result = partition.read(readContext(position), position.offset(), position.maxBytes(), true);
             partition.deletions().onReplicaLogStart(followerId, followerEpoch, position.logStartOffset());
             switch (result) {
-                case ReadResult.Records(var slice, long highWatermark, var _, long start, var _) -> {
+                case ReadResult.Records(var slice, long highWatermark, var _, long start, var _, var _) -> {
                     if (slice == null) return fetched(position, highWatermark, start, NO_RECORDS);
                     try {
                         return fetched(
@@ -181,7 +182,8 @@ final class SimFetchSession {
                 -1,
                 -1,
                 NO_RECORDS,
-                refused.producerSnapshot());
+                refused.producerSnapshot(),
+                PurgePoint.NONE);
     }
 
     private static FetchedPartition fetched(
