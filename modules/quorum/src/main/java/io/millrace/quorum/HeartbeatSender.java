@@ -10,6 +10,7 @@ import io.millrace.rpc.RpcResult;
 import io.millrace.rpc.RpcResult.FailureKind;
 import java.time.Duration;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Function;
@@ -54,7 +55,9 @@ final class HeartbeatSender {
     /// controller, all nodes get heartbeats in turn. Read by other threads.
     private final Set<Integer> stoppedNodes = new CopyOnWriteArraySet<>();
 
-    private boolean isInFlight;
+    /// The nodes that have not responded to a heartbeat yet.
+    private final Set<Integer> awaitedNodes = new TreeSet<>();
+
     private boolean isClosed;
 
     /// The controller's last contact with a majority of the voters, and the index of its metadata at that time. A
@@ -136,7 +139,7 @@ final class HeartbeatSender {
     }
 
     private void send() {
-        if (registration == null || isInFlight || isClosed) return;
+        if (registration == null || mustAwaitResponse() || isClosed) return;
         var logDir = registration.logDir().get();
         var request = new HeartbeatRequest(
                 registration.node(),
@@ -154,12 +157,12 @@ final class HeartbeatSender {
         }
         int node = controllerLocator.nextRequestTarget();
         if (node == ControllerLocator.UNKNOWN) return;
-        isInFlight = true;
+        awaitedNodes.add(node);
         peerChannels
                 .channelTo(node, PeerChannels.Purpose.HEARTBEATS)
                 .send(PeerApi.HEARTBEAT, request.encode(), INTERVAL.multipliedBy(2))
                 .thenAccept(result -> {
-                    isInFlight = false;
+                    awaitedNodes.remove(node);
                     switch (result) {
                         case RpcResult.Response(var responder, var body) -> {
                             stoppedNodes.remove(node);
@@ -173,6 +176,12 @@ final class HeartbeatSender {
                         }
                     }
                 });
+    }
+
+    /// A new controller does not have to wait until a heartbeat to its predecessor has timed out.
+    private boolean mustAwaitResponse() {
+        int controller = controllerLocator.controllerId();
+        return controller == ControllerLocator.UNKNOWN ? !awaitedNodes.isEmpty() : awaitedNodes.contains(controller);
     }
 
     private void onResponse(HeartbeatRequest sent, int node, long sentNs, HeartbeatResponse response) {

@@ -18,6 +18,7 @@ import io.millrace.net.Loop;
 import io.millrace.quorum.QuorumMessages.HeartbeatRequest;
 import io.millrace.quorum.QuorumMessages.HeartbeatResponse;
 import io.millrace.quorum.QuorumMessages.HeartbeatResult;
+import io.millrace.rpc.RpcResult;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// When the connection of a node's heartbeats closes, a [ProcessProbe] finds out whether its process has ended.
 /// Then the node is fenced at once instead of after the session timeout.
+///
+/// Time in which this node could not have heard a heartbeat counts against no other node.
 final class NodeLivenessMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeLivenessMonitor.class);
@@ -42,6 +45,9 @@ final class NodeLivenessMonitor {
 
     /// After a longer time without a tick, this process is assumed to have been paused.
     private static final long PAUSE_THRESHOLD_NS = 1_000_000_000;
+
+    /// Of a tick that comes late, only this much counts: this process has not run for the rest.
+    private static final long MAX_LISTENED_NS = 2 * TICK_NS;
 
     /// After this many entries, the controller appends a hash of the image, which all nodes compare with theirs.
     private static final long ENTRIES_PER_HASH = 1_000;
@@ -58,12 +64,13 @@ final class NodeLivenessMonitor {
     private final ProcessProbe processProbe;
     private final VoterReconfiguration voterReconfiguration;
     private final ReplicaRemovals replicaRemovals = new ReplicaRemovals(this::hasSilentNode);
-    private NodeSessions sessions;
+    private final LoopPing loopPing;
+    private NodeSessions sessions = new NodeSessions();
     private long lastTickNs;
     private long lastHashIndex;
     private long lastPreferredElectionNs;
 
-    /// The fenced nodes to which a connection is being attempted.
+    /// The silent and the fenced nodes to which a connection is being attempted.
     private final Set<Integer> contactedNodes = new TreeSet<>();
 
     private boolean isStopped;
@@ -75,7 +82,8 @@ final class NodeLivenessMonitor {
             ClusterBalancer.CommandSink controller,
             MetadataCache metadataCache,
             ProcessProbe processProbe,
-            VoterReconfiguration voterReconfiguration) {
+            VoterReconfiguration voterReconfiguration,
+            LoopPing loopPing) {
         this.self = self;
         this.quorumLoop = quorumLoop;
         this.clock = clock;
@@ -83,7 +91,7 @@ final class NodeLivenessMonitor {
         this.metadataCache = metadataCache;
         this.processProbe = processProbe;
         this.voterReconfiguration = voterReconfiguration;
-        this.sessions = new NodeSessions(clock.monotonicNs());
+        this.loopPing = loopPing;
         this.lastHashIndex = metadataCache.newest().index();
         this.lastPreferredElectionNs = clock.monotonicNs();
         this.lastTickNs = lastPreferredElectionNs;
@@ -115,10 +123,7 @@ final class NodeLivenessMonitor {
         if (isStopped) return;
         var image = metadataCache.newest();
         long nowNs = clock.monotonicNs();
-        // this process was paused and could not receive heartbeats: all sessions start anew
-        if (nowNs - lastTickNs > PAUSE_THRESHOLD_NS) sessions = new NodeSessions(nowNs);
-        lastTickNs = nowNs;
-        for (var node : sessions.expired(image, nowNs)) fence(node, NO_HEARTBEAT);
+        checkSessions(image, nowNs);
         if (image.index() - lastHashIndex >= ENTRIES_PER_HASH) {
             lastHashIndex = image.index();
             decide(new HashImage());
@@ -133,14 +138,34 @@ final class NodeLivenessMonitor {
         quorumLoop.schedule(TICK_NS, this::tick);
     }
 
+    private void checkSessions(ClusterImage image, long nowNs) {
+        long elapsedNs = nowNs - lastTickNs;
+        lastTickNs = nowNs;
+        // this process was paused, and the others have given up their connections: all sessions start anew
+        if (elapsedNs > PAUSE_THRESHOLD_NS) sessions = new NodeSessions();
+        else if (!loopPing.isAnyLoopLate(nowNs))
+            sessions.onListened(image, Math.min(elapsedNs, MAX_LISTENED_NS), nowNs);
+
+        var overdue = sessions.overdue(image);
+        if (!overdue.isEmpty()) loopPing.send(nowNs);
+        for (var node : overdue) {
+            if (sessions.hasTimedOut(node)) fence(node, NO_HEARTBEAT);
+            else if (!sessions.hasResponded(node)) contact(node.id());
+        }
+    }
+
+    private void contact(int node) {
+        if (node == self || !contactedNodes.add(node)) return;
+        processProbe.connect(node).thenAccept(result -> {
+            contactedNodes.remove(node);
+            if (result instanceof RpcResult.Response) sessions.onResponse(node);
+        });
+    }
+
     /// Tries to connect to all fenced nodes. A node that has lost its data directory, and with it the addresses of
     /// the others, learns from this that its cluster still exists.
     private void contactFencedNodes(ClusterImage image) {
-        for (var node : image.nodes()) {
-            int id = node.id();
-            if (node.isFenced() && id != self && contactedNodes.add(id))
-                processProbe.connect(id).thenAccept(_ -> contactedNodes.remove(id));
-        }
+        for (var node : image.nodes()) if (node.isFenced()) contact(node.id());
     }
 
     VoterContacts voterContacts() {
@@ -154,7 +179,7 @@ final class NodeLivenessMonitor {
     /// The disk of this node does not respond. Event loops that wait for it pass on no heartbeats, so no session
     /// may time out: all start anew.
     void onOwnDiskStalled() {
-        sessions = new NodeSessions(clock.monotonicNs());
+        sessions = new NodeSessions();
     }
 
     /// @param maxLevel           the highest feature level of a cluster that the node supports
@@ -167,7 +192,7 @@ final class NodeLivenessMonitor {
 
     /// See [NodeSessions#maxLevels].
     Map<Integer, Integer> maxLevels() {
-        return sessions.maxLevels(clock.monotonicNs());
+        return sessions.maxLevels();
     }
 
     private HeartbeatResult heartbeatResult(HeartbeatRequest request, int maxLevel, ClusterImage image) {

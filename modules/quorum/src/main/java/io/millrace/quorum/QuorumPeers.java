@@ -23,6 +23,7 @@ import io.millrace.rpc.RpcResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,6 +59,7 @@ public final class QuorumPeers {
     private final LocalVoter localVoter;
     private final QuorumRequestHandler requestHandler;
     private final NodeAbsences absences;
+    private final LoopPing loopPing = new LoopPing();
     private @Nullable NodeLivenessMonitor livenessMonitor;
 
     /// Null until this node has opened its partitions.
@@ -149,10 +151,22 @@ public final class QuorumPeers {
         var reconfiguration =
                 new VoterReconfiguration(context.nodeId(), quorumLoop, log, controller, metadataCache, peerChannels);
         var monitor = new NodeLivenessMonitor(
-                context.nodeId(), quorumLoop, clock, quorum::tryDecide, metadataCache, processProbe, reconfiguration);
+                context.nodeId(),
+                quorumLoop,
+                clock,
+                quorum::tryDecide,
+                metadataCache,
+                processProbe,
+                reconfiguration,
+                loopPing);
         livenessMonitor = monitor;
         monitor.start();
         if (balanceContext != null) startBalancer(balanceContext);
+    }
+
+    /// Names the event loops on which heartbeats arrive. Thread-safe.
+    public void watchLoops(List<Loop> loops) {
+        quorumLoop.execute(() -> loopPing.setLoops(loops));
     }
 
     /// Balances the cluster whenever this node is the controller, and responds to other controllers that do.
@@ -252,6 +266,7 @@ public final class QuorumPeers {
     /// Handles a heartbeat of this node. A controller that cannot write to its disk, or that an operator empties,
     /// hands over to another voter.
     private HeartbeatResponse onLocalHeartbeat(HeartbeatRequest request) {
+        absences.onRunning();
         var logDir = request.logDir();
         boolean canWrite = logDir == null || logDir.isWritable() || logDir.state() == LogDirStatus.State.FULL;
         var image = metadataCache.newest();

@@ -118,9 +118,7 @@ class HttpAdminScenario {
             api.expect(201, "POST", "topics", """
                 {"name": "single", "num_partitions": 3, "replication_factor": 1}\
                 """);
-            Await.until(
-                    "a healthy cluster",
-                    () -> api.get("cluster").at("/problems").isEmpty());
+            assertEquals("[]", api.get("cluster").at("/problems").toString());
             assertEquals("[\"up\",\"up\",\"up\"]", values(api.get("nodes").at("/nodes"), "state"));
 
             cluster.kill9(3);
@@ -146,9 +144,7 @@ class HttpAdminScenario {
                     "the drained node",
                     () -> values(api.get("cluster").at("/problems"), "kind").equals("[\"drained-node\"]"));
             api.expect(200, "PATCH", "nodes/2", "{\"drained\": false}");
-            Await.until(
-                    "the end of the drain",
-                    () -> api.get("cluster").at("/problems").isEmpty());
+            assertEquals("[]", api.get("cluster").at("/problems").toString());
             api.expect(404, "PATCH", "nodes/7", "{\"drained\": false}");
 
             var level = "{\"feature_level\": %d}";

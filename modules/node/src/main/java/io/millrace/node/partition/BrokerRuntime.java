@@ -129,6 +129,7 @@ public record BrokerRuntime(
         });
         PartitionTasks.startRetention(shards, config.retentionCheckInterval());
         PartitionTasks.startIdleFlush(shards);
+        quorum.peers().watchLoops(loops);
         new ExpiredTokenDeletion(quorum, configs, context.clock(), loops.getFirst()).start();
         for (var directory : context.logDirectories().all()) {
             new CompactionScheduler(shards, context, directory).start();
