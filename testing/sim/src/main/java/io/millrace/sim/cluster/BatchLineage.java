@@ -5,8 +5,10 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.cluster.TransactionModel.ProducerFields;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,7 @@ final class BatchLineage {
     private final TreeMap<Long, BatchId> committed = new TreeMap<>();
     private final TransactionModel transactions;
     private long deletedBefore;
+    private long purgedEnd;
 
     /// @param isCompacted whether replicas may have removed committed records by compaction
     BatchLineage(PartitionId id, boolean isCompacted) {
@@ -112,6 +115,24 @@ final class BatchLineage {
     /// The highest log start offset of any leader. Followers must not delete more.
     long deletedBefore() {
         return deletedBefore;
+    }
+
+    /// A replica has purged tombstones or markers up to this offset.
+    void onPurged(long end) {
+        purgedEnd = Math.max(purgedEnd, end);
+    }
+
+    /// How far any replica has purged.
+    long purgedEnd() {
+        return purgedEnd;
+    }
+
+    /// The committed batches of a compacted partition as they were appended, in order.
+    List<RecordBatch> committedOriginals() {
+        return committed.values().stream()
+                .flatMap(batchId -> Stream.ofNullable(batches.get(batchId)))
+                .flatMap(info -> Stream.ofNullable(info.original()))
+                .toList();
     }
 
     /// The transactions in the committed batches.

@@ -5,10 +5,6 @@ import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.config.ServerSettings;
-import io.millrace.coordinator.group.state.ClusterView;
-import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
-import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
-import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.log.directory.LogDirDependencies;
 import io.millrace.log.directory.LogDirLimits;
 import io.millrace.log.directory.LogDirectories;
@@ -50,7 +46,7 @@ import io.millrace.sim.SimCrash;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.HostProcess;
 import io.millrace.sim.host.SimVoterStorage;
-import io.millrace.sim.workload.GroupChecker;
+import io.millrace.sim.workload.Timers;
 import io.millrace.wire.KafkaBatchCompressor;
 import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.KafkaBatchFilter;
@@ -80,21 +76,9 @@ final class ClusterNode {
     /// The main log directory.
     static final Path DATA_DIR = Path.of("/data");
 
-    /// Committed offsets are kept for longer than a run, but for less than the wall clocks jump.
-    private static final GroupCoordinatorConfig.Retention RETENTION =
-            new GroupCoordinatorConfig.Retention(TimeUnit.MINUTES.toMillis(15), 1_000);
-
-    /// Session timeouts are short, so that many expire in a run.
-    private static final GroupCoordinatorConfig GROUP_CONFIG =
-            groupConfig(new ClusterView.Times(GroupChecker.SESSION_TIMEOUT_MS, 700, 0));
-
     /// Members of share groups may have records for so short a time that many locks expire in a run.
     private static final KafkaConfigSchema CONFIG_SCHEMA =
             new KafkaConfigSchema(ConfigValues.of(Map.of("group.share.min.record.lock.duration.ms", "1000")));
-
-    /// Snapshots are frequent, and the records before them are deleted soon.
-    private static final ShareCoordinatorConfig SHARE_CONFIG =
-            new ShareCoordinatorConfig(20, 1_000, 200, 1_000, 100_000, 5_000);
 
     private static final String CLUSTER_ID = "sim";
     private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -117,11 +101,12 @@ final class ClusterNode {
     /// @param layers the server settings
     /// @param loops  the number of event loops of each process
     /// @param disks  the number of disks of each node, 1 or 2
-    record Settings(ClusterKey key, LayeredServerConfig layers, int loops, int disks) {
+    /// @param timers after how long the coordinators let things expire
+    record Settings(ClusterKey key, LayeredServerConfig layers, int loops, int disks, Timers timers) {
 
         /// Nodes with one disk.
         Settings(ClusterKey key, LayeredServerConfig layers, int loops) {
-            this(key, layers, loops, 1);
+            this(key, layers, loops, 1, Timers.LONG);
         }
 
         private List<Path> logDirs() {
@@ -135,19 +120,6 @@ final class ClusterNode {
         this.random = random;
         this.settings = settings;
         this.savedPeerAddresses = host == first ? "" : first.number() + " " + clusterAddress(first) + "\n";
-    }
-
-    private static GroupCoordinatorConfig groupConfig(ClusterView.Times times) {
-        var defaults = GroupCoordinatorConfig.defaults();
-        var consumers = defaults.consumers();
-        return new GroupCoordinatorConfig(
-                defaults.sessions(),
-                defaults.sizes(),
-                RETENTION,
-                new GroupCoordinatorConfig.Consumers(
-                        times, times, times, consumers.maxMembers(), consumers.assignors(), consumers.migration()),
-                new GroupCoordinatorConfig.ShareGroups(times, times, times, consumers.maxMembers()),
-                defaults.commitTimeoutMs());
     }
 
     private static HostPort clusterAddress(Host host) {
@@ -422,10 +394,10 @@ final class ClusterNode {
                     quorum,
                     configs,
                     new BrokerRuntime.Config(
-                            GROUP_CONFIG,
-                            TxnCoordinatorConfig.defaults()
-                                    .withFirstEpoch(host.simulation().firstProducerEpoch()),
-                            SHARE_CONFIG,
+                            CoordinatorConfigs.groups(settings.timers()),
+                            CoordinatorConfigs.transactions(
+                                    settings.timers(), host.simulation().firstProducerEpoch()),
+                            CoordinatorConfigs.SHARES,
                             Duration.ofSeconds(1),
                             new BrokerContext.RequestLimits(1 << 20, 100, 100, 2_000, true),
                             null,

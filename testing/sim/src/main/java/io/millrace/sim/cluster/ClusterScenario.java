@@ -28,7 +28,11 @@ public enum ClusterScenario {
     DISKS,
 
     /// Clients also write records that are delivered later. The wall clocks of the nodes agree.
-    DELAYS;
+    DELAYS,
+
+    /// Tombstones, transaction markers, producers, transactional ids, offsets and tokens expire within seconds. The
+    /// seed chooses one of [#FIXED], [#REASSIGNMENTS], [#REMOVALS] and [#DISKS] for the nodes.
+    EXPIRY;
 
     /// The name on the command line.
     String option() {

@@ -9,6 +9,7 @@ import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.SimulationContext;
 import io.millrace.sim.workload.SimKafkaClient;
+import io.millrace.sim.workload.Timers;
 import io.millrace.sim.workload.Workload;
 import io.millrace.sim.workload.WorkloadContext;
 import io.millrace.sim.workload.Workloads;
@@ -59,6 +60,10 @@ public final class ClusterSimulation {
             ServerSettings.BALANCE_GRACE.name(), "4000",
             ServerSettings.BALANCE_MOVES.name(), "4");
 
+    /// What happens to the nodes in [ClusterScenario#EXPIRY].
+    private static final List<ClusterScenario> WITH_EXPIRY = List.of(
+            ClusterScenario.FIXED, ClusterScenario.REASSIGNMENTS, ClusterScenario.REMOVALS, ClusterScenario.DISKS);
+
     private static final int MIN_COPIES = 3;
 
     private final SimulationContext simulation;
@@ -68,6 +73,8 @@ public final class ClusterSimulation {
     private final InvariantChecker invariantChecker;
     private final int faultPhaseMs;
     private final ClusterScenario scenario;
+    private final Timers timers;
+    private final boolean changesClocks;
     private int nextClientHost = FIRST_CLIENT_HOST;
 
     /// @param trace receives a line for each event of interest; null for none
@@ -76,16 +83,20 @@ public final class ClusterSimulation {
     }
 
     /// @param trace receives a line for each event of interest; null for none
-    public ClusterSimulation(ClusterScenario scenario, long seed, @Nullable Consumer<String> trace) {
-        this.scenario = scenario;
+    public ClusterSimulation(ClusterScenario chosen, long seed, @Nullable Consumer<String> trace) {
         this.random = new SplittableRandom(seed);
+        boolean hasExpiry = chosen == ClusterScenario.EXPIRY;
+        this.scenario = hasExpiry ? WITH_EXPIRY.get(random.nextInt(WITH_EXPIRY.size())) : chosen;
+        this.timers = hasExpiry ? Timers.drawShort(random) : Timers.LONG;
+        this.changesClocks = hasExpiry ? random.nextBoolean() : scenario != ClusterScenario.DELAYS;
         this.simulation = new SimulationContext(random.split(), trace);
         int size = random.nextInt(5) == 0 || HAVE_FIVE_NODES.contains(scenario) ? 5 : 3;
         var serverSettings = new HashMap<>(SETTINGS);
         if (isBalanced()) serverSettings.putAll(BALANCE_SETTINGS);
+        serverSettings.putAll(timers.settings());
         var layers = LayeredServerConfig.of(serverSettings, new HostResources(1, 1 << 28, 1000, false, size));
         var settings = new ClusterNode.Settings(
-                CLUSTER_KEY, layers, 1 + random.nextInt(2), scenario == ClusterScenario.DISKS ? 2 : 1);
+                CLUSTER_KEY, layers, 1 + random.nextInt(2), scenario == ClusterScenario.DISKS ? 2 : 1, timers);
         Host first = null;
         for (int id = 1; id <= size; id++) {
             var host = new Host(simulation, id, random.split());
@@ -94,8 +105,7 @@ public final class ClusterSimulation {
         }
         this.invariantChecker = new InvariantChecker(nodes);
         simulation.setObserver(invariantChecker);
-        this.nemesis =
-                new Nemesis(simulation, nodes, invariantChecker, random.split(), scenario != ClusterScenario.DELAYS);
+        this.nemesis = new Nemesis(simulation, nodes, invariantChecker, random.split(), changesClocks);
         this.faultPhaseMs = 5_000 + random.nextInt(55_000);
     }
 
@@ -118,11 +128,7 @@ public final class ClusterSimulation {
                 () -> firstNodes.stream().allMatch(ClusterSimulation::isReady));
         var context = new WorkloadContext(
                 simulation, random.split(), nodes.size(), isBalanced(), new NodeLeaderships(nodes), this::newClient);
-        var workloads =
-                scenario == ClusterScenario.SHARES ? Workloads.drawWithShareGroups(context) : Workloads.draw(context);
-        if (scenario == ClusterScenario.REASSIGNMENTS) workloads.addFirst(Workloads.reassignments(context));
-        if (scenario == ClusterScenario.REMOVALS) workloads.addFirst(Workloads.nodeChanges(context));
-        if (scenario == ClusterScenario.DELAYS) workloads.addFirst(Workloads.delayedRecords(context));
+        var workloads = drawWorkloads(context);
         workloads.forEach(Workload::start);
         nemesis.start();
         if (scenario == ClusterScenario.DISKS)
@@ -136,9 +142,28 @@ public final class ClusterSimulation {
         workloads.forEach(Workload::finish);
         for (var workload : workloads) await("L4", workload, recoveredByMs, workload::isFinished);
         await("L3", invariantChecker, recoveredByMs, invariantChecker::hasRecovered);
+        invariantChecker.requestTableChecks();
+        await("R18", "all compacted replicas are checked", recoveredByMs, invariantChecker::areTablesChecked);
         if (isBalanced()) await("L3", "all partitions have three copies", recoveredByMs, this::haveAllCopies);
         simulation.trace(() -> "the cluster has recovered, %d ms before the time limit"
                 .formatted(recoveredByMs - simulation.eventQueue().elapsedMs()));
+    }
+
+    private List<Workload> drawWorkloads(WorkloadContext context) {
+        List<Workload> workloads;
+        if (!timers.equals(Timers.LONG)) {
+            simulation.trace(() -> "as in the scenario %s, with %s".formatted(scenario.option(), timers));
+            workloads = Workloads.drawWithExpiry(context, timers);
+            if (!changesClocks) workloads.add(new TokenExpiry(simulation, nodes, invariantChecker, random.split()));
+        } else if (scenario == ClusterScenario.SHARES) {
+            workloads = Workloads.drawWithShareGroups(context);
+        } else {
+            workloads = Workloads.draw(context);
+        }
+        if (scenario == ClusterScenario.REASSIGNMENTS) workloads.addFirst(Workloads.reassignments(context));
+        if (scenario == ClusterScenario.REMOVALS) workloads.addFirst(Workloads.nodeChanges(context));
+        if (scenario == ClusterScenario.DELAYS) workloads.addFirst(Workloads.delayedRecords(context));
+        return workloads;
     }
 
     private void startUncleanElections() {

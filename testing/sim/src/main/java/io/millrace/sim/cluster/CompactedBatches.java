@@ -26,7 +26,8 @@ final class CompactedBatches {
                         record -> records.getOrDefault(record.offset(), record).equals(record));
     }
 
-    private static Map<Long, LogRecord> records(RecordBatch batch) {
+    /// The records of a batch, by offset.
+    static Map<Long, LogRecord> records(RecordBatch batch) {
         var records = new HashMap<Long, LogRecord>();
         try {
             READER.read(batch, record -> records.put(record.offset(), record));

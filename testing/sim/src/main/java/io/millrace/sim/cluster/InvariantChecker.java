@@ -57,9 +57,15 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
     private ReplicaSetChecker newChecker(Partition partition, ClusterImage image) {
         return new ReplicaSetChecker(
                 partition.id(),
-                !partition.deletions().areAllowed(),
+                isCompacted(partition.topic(), image),
                 isInPageCache(partition.topic(), image),
                 replacedDisks());
+    }
+
+    private static boolean isCompacted(String topic, ClusterImage image) {
+        return ConfigValues.of(image.config(ConfigResource.topic(topic)))
+                .get(TopicSettings.CLEANUP_POLICY)
+                .contains("compact");
     }
 
     private static boolean isInPageCache(String topic, ClusterImage image) {
@@ -137,6 +143,15 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
     /// Whether every partition has a leader, and all replicas are in sync and equal.
     boolean hasRecovered() {
         return partitions.values().stream().allMatch(replicas -> replicas.hasRecovered(latestImage));
+    }
+
+    /// Has the tables of all replicas of compacted partitions checked once more.
+    void requestTableChecks() {
+        partitions.values().forEach(ReplicaSetChecker::requestTableChecks);
+    }
+
+    boolean areTablesChecked() {
+        return partitions.values().stream().allMatch(replicas -> replicas.areTablesChecked(latestImage));
     }
 
     /// Describes the partitions that have not recovered.

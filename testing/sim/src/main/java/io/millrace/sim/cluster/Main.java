@@ -35,8 +35,9 @@ public final class Main {
           --scenario S   What else happens: nothing (fixed, the default), partitions move between nodes
                          (reassignments), nodes join, and the cluster balances itself (growth), nodes are
                          cordoned, drained, replaced and removed (removals), disks of nodes fail and are
-                         replaced (disks), clients also write delayed records (delays), or share groups process
-                         the records (shares). With --seeds also several, separated by commas, or all.
+                         replaced (disks), clients also write delayed records (delays), share groups process
+                         the records (shares), or tombstones, producers, offsets and tokens expire within seconds
+                         (expiry). With --seeds also several, separated by commas, or all.
           --log LEVEL    Also print the nodes' own logs: error, warn, info, debug or trace.
 
         Exit codes: 0 no violations; 1 violations found; 2 invalid arguments.

@@ -5,6 +5,7 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.SimDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -71,15 +72,22 @@ final class ReplicaLogReader {
     private void readFile(SimDisk disk, Consumer<RecordBatch> reader) {
         var bytes = disk.peek(file, positionBytes);
         if (bytes == null) return;
+        positionBytes += readBatches(bytes, batch -> {
+            reader.accept(batch);
+            endOffset = batch.endOffset();
+        });
+    }
+
+    /// Passes the complete batches in `bytes` to `reader`, and returns their size.
+    static int readBatches(ByteBuffer bytes, Consumer<RecordBatch> reader) {
         int at = 0;
         while (bytes.limit() - at >= RecordBatch.HEADER_BYTES) {
             var batch = new RecordBatch(bytes, at);
             int size = batch.sizeBytes();
             if (size < RecordBatch.HEADER_BYTES || bytes.limit() - at < size) break;
             reader.accept(batch);
-            endOffset = batch.endOffset();
             at += size;
         }
-        positionBytes += at;
+        return at;
     }
 }

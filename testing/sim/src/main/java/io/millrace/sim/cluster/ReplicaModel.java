@@ -37,6 +37,7 @@ final class ReplicaModel {
     private int diskNumber = 1;
     private int repairCount;
     private boolean hasMovedAway;
+    private boolean isTableCheckDue;
     private int committedBatches;
 
     /// The base offset of the last batch that any replica had committed when this one was last seen open.
@@ -123,8 +124,24 @@ final class ReplicaModel {
         if (highWatermark > current.durableEnd())
             throw new InvariantViolation("R5", this + ": the high watermark is after the durable end");
         checkLogStart(current);
+        lineage.onPurged(current.reader().purgePoint().end());
         if (logReader != null) readNewBatches(current, logReader);
         checkLastStableOffset(current);
+    }
+
+    /// Checks the table of a compacted replica when it has caught up, after it was opened or out of sync.
+    void checkTableIfDue(Partition current, long committedEnd) {
+        if (!current.state().inSync().contains(node)) isTableCheckDue = true;
+        else if (isTableCheckDue && highWatermark == committedEnd)
+            isTableCheckDue = !TableCheck.run(node, current, host.disk(), dir, lineage);
+    }
+
+    void requestTableCheck() {
+        isTableCheckDue = true;
+    }
+
+    boolean isTableCheckDue() {
+        return isTableCheckDue;
     }
 
     /// Only leaders delete records. A replica whose log starts later than that of any leader has lost some (R9).
@@ -231,7 +248,9 @@ final class ReplicaModel {
     private void onLogOpened(Partition opened) {
         // a failed sync may drop what is only in the page cache; such a replica must not be electable (R9)
         boolean mayLackRecords = isDiskLost() || (isInPageCache && repairCount < host.repairCount());
-        if (!mayLackRecords && !hasMovedAway && opened.logEndOffset() < durableCommittedEnd())
+        // a replica that has missed a tombstone starts anew; it must not be electable either
+        boolean mayStartAnew = hasMovedAway || durableCommittedEnd() < lineage.purgedEnd();
+        if (!mayLackRecords && !mayStartAnew && opened.logEndOffset() < durableCommittedEnd())
             throw new InvariantViolation(
                     "R2",
                     "%s; its log now ends at %d, but had durable committed records up to %d"
@@ -242,6 +261,7 @@ final class ReplicaModel {
         }
         if (hasMovedAway) durableEnd = 0;
         hasMovedAway = false;
+        isTableCheckDue = true;
         process = host.process();
         partition = opened;
         wasLeader = false;

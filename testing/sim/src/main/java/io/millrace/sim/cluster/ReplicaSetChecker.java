@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///   be elected leader (R9).
 /// - Each leader epoch has only one leader (R8), and it has all records committed before (R7).
 /// - No replica lacks records at the start of the log that no leader has deleted (R9).
+/// - All replicas of a compacted partition give a reader the same table (R18).
 final class ReplicaSetChecker {
 
     private final PartitionId id;
@@ -71,6 +72,18 @@ final class ReplicaSetChecker {
             checkDurableReplicas(minInSync);
         }
         if (hasNewCommits || replica.durableEnd() < previousDurableEnd) checkElectableReplicas(image);
+        if (lineage.isCompacted()) replica.checkTableIfDue(partition, committedEnd);
+    }
+
+    void requestTableChecks() {
+        if (lineage.isCompacted()) replicas.values().forEach(ReplicaModel::requestTableCheck);
+    }
+
+    boolean areTablesChecked(ClusterImage image) {
+        var state = state(image);
+        if (state == null || !lineage.isCompacted()) return true;
+        return replicas.values().stream()
+                .noneMatch(replica -> state.replicas().contains(replica.node()) && replica.isTableCheckDue());
     }
 
     /// The process has crashed. It may have reported its durable offsets to others before.

@@ -9,7 +9,8 @@
 /// - **Nodes**: [ClusterNode] starts a node, [ControlledShutdown] stops it.
 /// - **Operator**: [UncleanElections] repairs what the cluster must not repair by itself.
 /// - **Invariants**: [ReplicaSetChecker] checks one partition, with a [ReplicaModel] for each replica and the
-///   [BatchLineage] and [TransactionModel] that all replicas must agree with.
+///   [BatchLineage] and [TransactionModel] that all replicas must agree with. [TableCheck] compares the
+///   [KeyTable] of a compacted replica with them, and [TokenExpiry] watches delegation tokens.
 /// - **Logs of the nodes**: [SimulationLogProvider] turns unexpected exceptions in them into violations.
 /// - **Command line**: [Main] is `millrace sim`; [SeedSearch] runs many seeds.
 ///

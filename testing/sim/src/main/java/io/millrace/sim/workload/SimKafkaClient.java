@@ -44,6 +44,11 @@ public final class SimKafkaClient {
         return loop;
     }
 
+    /// Runs `work` on the client's event loop after `ms`.
+    void schedule(int ms, Runnable work) {
+        loop.schedule(TimeUnit.MILLISECONDS.toNanos(ms), work);
+    }
+
     SplittableRandom random() {
         return random;
     }

@@ -105,6 +105,11 @@ public final class Workloads {
         return new ShareTopicWorkload(admin.client(), groups, new TopicWorkload(context, admin, spec, factories));
     }
 
+    /// Draws the workloads of a run in which everything expires soon.
+    public static List<Workload> drawWithExpiry(WorkloadContext context, Timers timers) {
+        return new ArrayList<>(List.of(new ExpiryWorkload(context, timers)));
+    }
+
     /// Moves partitions of all topics between nodes.
     public static Workload reassignments(WorkloadContext context) {
         return new ReassignmentWorkload(context);

@@ -25,6 +25,8 @@
 /// - Transactions: [BankWorkload], [TransferClient], [TxnProducer], [SimTransaction], [TransactionPart],
 ///   [LateTxnMarker], [OpenTransactionsWorkload].
 /// - Exactly-once copies: [CopyTopicWorkload], [TransactionalCopier], [TxnOffsetCommit].
+/// - Expiry: [Timers], [ExpiryWorkload], [TableWriter], [IdleProducerWorkload], [IdleTransactionsWorkload],
+///   [OffsetExpiryWorkload].
 /// - Topics: [TopicAdmin], [TopicSpec], [AlterTopicWorkload], [TopicConfigWorkload], [DeleteRecordsWorkload],
 ///   [RecreateTopicWorkload], [ReassignmentWorkload].
 /// - Checks: [TopicHistory], [GroupChecker], [ShareGroupChecker], [SharedRecord], [LeadershipView],

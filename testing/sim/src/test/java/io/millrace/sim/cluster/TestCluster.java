@@ -16,6 +16,7 @@ import io.millrace.replica.Partition;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.SimulationContext;
+import io.millrace.sim.workload.Timers;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -52,7 +54,8 @@ final class TestCluster {
                         Map.of(ServerSettings.CLEANER_KEY_MAP_BYTES.name(), "1048576"),
                         new HostResources(1, 1 << 28, 1000, false, size)),
                 1,
-                disks);
+                disks,
+                Timers.LONG);
         var first = new Host(simulation, 1, random.split());
         for (int id = 1; id <= size; id++) {
             var host = id == 1 ? first : new Host(simulation, id, random.split());
@@ -139,6 +142,16 @@ final class TestCluster {
 
     static ClusterNode.RunningProcess process(ClusterNode node) {
         return Objects.requireNonNull(node.runningProcess(), () -> "node " + node.id() + " does not run");
+    }
+
+    /// Runs the simulation for `ms`, in which `invariant` must hold all the time.
+    void runFor(String what, int ms, BooleanSupplier invariant) {
+        boolean[] isOver = {false};
+        simulation.eventQueue().schedule(TimeUnit.MILLISECONDS.toNanos(ms), () -> isOver[0] = true);
+        while (!isOver[0]) {
+            simulation.eventQueue().step();
+            if (!invariant.getAsBoolean()) throw new AssertionError("not true: %s; seed %d".formatted(what, seed));
+        }
     }
 
     void await(String what, int withinMs, BooleanSupplier condition) {

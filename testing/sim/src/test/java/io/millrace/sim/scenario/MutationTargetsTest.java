@@ -24,6 +24,7 @@ class MutationTargetsTest {
                         ClusterMutationTest.groupMutations(),
                         DelayMutationTest.mutations(),
                         DiskMutationTest.diskMutations(),
+                        ExpiryMutationTest.mutations(),
                         GrowthMutationTest.mutations(),
                         ReassignmentMutationTest.reassignmentMutations(),
                         RemovalMutationTest.mutations(),

@@ -77,6 +77,12 @@ enum Scenario {
         void run(long seed, @Nullable Consumer<String> trace) {
             new ClusterSimulation(ClusterScenario.DELAYS, seed, trace).run();
         }
+    },
+    EXPIRY {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new ClusterSimulation(ClusterScenario.EXPIRY, seed, trace).run();
+        }
     };
 
     private static final int TRACE_LINES = 80;

@@ -1,0 +1,41 @@
+package io.millrace.sim.cluster;
+
+import io.millrace.coordinator.group.state.ClusterView;
+import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
+import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
+import io.millrace.coordinator.txn.TxnCoordinatorConfig;
+import io.millrace.sim.workload.GroupChecker;
+import io.millrace.sim.workload.Timers;
+
+/// The settings of the coordinators of a simulated node.
+final class CoordinatorConfigs {
+
+    /// Snapshots are frequent, and the records before them are deleted soon.
+    static final ShareCoordinatorConfig SHARES = new ShareCoordinatorConfig(20, 1_000, 200, 1_000, 100_000, 5_000);
+
+    private static final int EXPIRY_CHECK_MS = 1_000;
+
+    private CoordinatorConfigs() {}
+
+    /// Session timeouts are short, so that many expire in a run.
+    static GroupCoordinatorConfig groups(Timers timers) {
+        var times = new ClusterView.Times(GroupChecker.SESSION_TIMEOUT_MS, 700, 0);
+        var defaults = GroupCoordinatorConfig.defaults();
+        var consumers = defaults.consumers();
+        return new GroupCoordinatorConfig(
+                defaults.sessions(),
+                defaults.sizes(),
+                new GroupCoordinatorConfig.Retention(timers.offsetsMs(), EXPIRY_CHECK_MS),
+                new GroupCoordinatorConfig.Consumers(
+                        times, times, times, consumers.maxMembers(), consumers.assignors(), consumers.migration()),
+                new GroupCoordinatorConfig.ShareGroups(times, times, times, consumers.maxMembers()),
+                defaults.commitTimeoutMs());
+    }
+
+    static TxnCoordinatorConfig transactions(Timers timers, short firstEpoch) {
+        var defaults = TxnCoordinatorConfig.defaults();
+        long checkEveryMs = timers.equals(Timers.LONG) ? defaults.checkEveryMs() : EXPIRY_CHECK_MS;
+        return new TxnCoordinatorConfig(
+                defaults.maxTimeoutMs(), timers.transactionalIdMs(), checkEveryMs, defaults.maxIds(), firstEpoch);
+    }
+}
