@@ -4,7 +4,6 @@ import io.millrace.json.JsonValue.JsonArray;
 import io.millrace.json.JsonValue.JsonNumber;
 import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValue.JsonString;
-import io.millrace.json.JsonValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -78,8 +77,15 @@ final class DescriptorPrinter {
         lines.forEach(this::line);
     }
 
-    private static String quote(String value) {
-        return JsonValues.print(new JsonString(value));
+    /// A file has no escapes for Unicode, unlike JSON.
+    static String quote(String value) {
+        var quoted = new StringBuilder("\"");
+        for (int i = 0; i < value.length(); i++) {
+            char next = value.charAt(i);
+            if (next < ' ') quoted.append("\\x%02x".formatted((int) next));
+            else quoted.append(next == '"' || next == '\\' ? "\\" : "").append(next);
+        }
+        return quoted.append('"').toString();
     }
 
     private void printMessage(JsonObject message) {

@@ -96,6 +96,7 @@ final class Options {
     private static String print(JsonValue value, FieldType type) {
         return switch (value) {
             case JsonString(var text) when type instanceof EnumType -> text;
+            case JsonString(var text) -> DescriptorPrinter.quote(text);
             case JsonArray(var items) ->
                 "["
                         + String.join(

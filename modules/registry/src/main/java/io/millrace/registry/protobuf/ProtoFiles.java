@@ -8,6 +8,7 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Parses `.proto` files, and finds what they import.
@@ -41,6 +42,17 @@ final class ProtoFiles {
         int start = 0;
         while (text.startsWith("//", start)) start = text.indexOf('\n', start) + 1;
         return text.substring(start).strip() + "\n";
+    }
+
+    /// As [#print]; empty if that text would be read as another file. The library does not escape all that it
+    /// prints, such as a quote in a reserved name.
+    static Optional<String> printFaithfully(ProtoFileElement file) {
+        try {
+            var text = print(file);
+            return print(parse(text)).equals(text) ? Optional.of(text) : Optional.empty();
+        } catch (RuntimeException _) { // the parser throws several kinds
+            return Optional.empty();
+        }
     }
 
     /// The files that `file` imports, directly or not.

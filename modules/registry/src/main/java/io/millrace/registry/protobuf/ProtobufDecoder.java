@@ -49,6 +49,7 @@ final class ProtobufDecoder {
     /// Reads fields up to the end of the bytes, or of the group with the number `group`.
     private JsonValue readMessage(ProtoMessage message, int group) {
         var values = new HashMap<Integer, List<JsonValue>>();
+        var chosen = new HashMap<String, Integer>();
         while (reader.hasMore()) {
             long tag = reader.readVarint();
             int number = (int) (tag >>> 3);
@@ -62,6 +63,11 @@ final class ProtobufDecoder {
             if (field == null) skip(number, encoding);
             else readField(field, encoding, values.computeIfAbsent(number, _ -> new ArrayList<>()));
             reader.leave();
+            if (field != null && !field.oneof().isEmpty()) {
+                // of the fields of a oneof, the last one counts
+                Integer earlier = chosen.put(field.oneof(), number);
+                if (earlier != null && earlier != number) values.remove(earlier);
+            }
         }
         if (group != 0) throw reader.malformed("a group does not end");
         return toJson(message, values);
@@ -110,7 +116,8 @@ final class ProtobufDecoder {
             case FIXED32 -> JsonNumber.of(Integer.toUnsignedLong(reader.readInt32()));
             case SFIXED64 -> JsonNumber.of(reader.readInt64());
             case SFIXED32 -> JsonNumber.of(reader.readInt32());
-            case SINT32, SINT64 -> JsonNumber.of(reader.readZigzag());
+            case SINT32 -> sint32((int) reader.readVarint());
+            case SINT64 -> JsonNumber.of(reader.readZigzag());
             case STRING -> new JsonString(reader.readText(reader.readVarint()));
             case BYTES -> new JsonString(Base64.getEncoder().encodeToString(reader.readBytes(reader.readVarint())));
         };
@@ -120,6 +127,10 @@ final class ProtobufDecoder {
     private static JsonNumber int32(long value) {
         int number = (int) value;
         return JsonNumber.of(number);
+    }
+
+    private static JsonNumber sint32(int zigzag) {
+        return JsonNumber.of((zigzag >>> 1) ^ -(zigzag & 1));
     }
 
     private static JsonNumber unsigned(long value) {

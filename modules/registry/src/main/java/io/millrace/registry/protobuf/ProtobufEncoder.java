@@ -31,6 +31,9 @@ final class ProtobufEncoder {
 
     private static final String ANY_VALUE = "google.protobuf.Value";
 
+    /// Of the largest number of 64 bits.
+    private static final int MAX_WHOLE_DIGITS = 20;
+
     private final ProtoTypes types;
     private final FieldPath path;
 
@@ -203,8 +206,10 @@ final class ProtobufEncoder {
                 .contains(scalar);
         int bits = scalar.name().endsWith("32") ? Integer.SIZE : Long.SIZE;
         var number = number(scalar, value);
-        if (number.stripTrailingZeros().scale() > 0) throw mismatch(scalar, value);
-        var whole = number.toBigInteger();
+        // the digits are counted first, because writing out 1e999999999 would take hours
+        boolean isHuge = number.signum() != 0 && (long) number.precision() - number.scale() > MAX_WHOLE_DIGITS;
+        if (isHuge || number.stripTrailingZeros().scale() > 0) throw mismatch(scalar, value);
+        var whole = number.stripTrailingZeros().toBigInteger();
         boolean fits = isUnsigned ? whole.signum() >= 0 && whole.bitLength() <= bits : whole.bitLength() < bits;
         if (!fits) throw mismatch(scalar, value);
         long content = whole.longValue();

@@ -2,8 +2,8 @@ package io.millrace.registry.protobuf;
 
 import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
-import com.squareup.wire.schema.internal.parser.TypeElement;
 import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.EncodedRecord;
 import io.millrace.registry.schema.ParseResult;
@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /// A `.proto` file.
 public final class ProtobufSchema implements ParsedSchema {
@@ -26,20 +27,23 @@ public final class ProtobufSchema implements ParsedSchema {
 
     private final ProtoFileElement file;
     private final ProtoTypes types;
+    private final List<ProtoFileElement> imported;
     private final String canonicalText;
 
-    private ProtobufSchema(ProtoFileElement file, ProtoTypes types) {
+    private ProtobufSchema(ProtoFileElement file, List<ProtoFileElement> imported, String canonicalText) {
         this.file = file;
-        this.types = types;
-        canonicalText = ProtoFiles.print(file);
+        this.types = ProtoTypes.link(file, imported);
+        this.imported = imported;
+        this.canonicalText = canonicalText;
     }
 
     /// Parses a `.proto` file, or its binary descriptor in Base64, which some clients send instead.
     public static ParseResult parse(SchemaSource source) {
         try {
             var file = ProtoFiles.parse(source.text());
-            var types = ProtoTypes.link(file, ProtoFiles.imports(file, source.referenced()));
-            return new ParseResult.Parsed(new ProtobufSchema(file, types));
+            var imported = ProtoFiles.imports(file, source.referenced());
+            var text = ProtoFiles.printFaithfully(file).orElse(source.text());
+            return new ParseResult.Parsed(new ProtobufSchema(file, imported, text));
         } catch (RuntimeException e) { // the library throws exceptions of several classes for invalid files
             return new ParseResult.Invalid("Not a valid Protobuf schema: " + e.getMessage());
         }
@@ -53,25 +57,31 @@ public final class ProtobufSchema implements ParsedSchema {
     /// The same for a file and for its descriptor, because all names of types are complete.
     @Override
     public String normalizedText() {
-        return hasGroups(file.getTypes())
-                ? canonicalText
-                : ProtoFiles.print(ProtoFiles.parse(DescriptorPrinter.print(DescriptorBuilder.build(file, types))));
-    }
-
-    private static boolean hasGroups(List<TypeElement> elements) {
-        for (var element : elements) {
-            if (element instanceof MessageElement message
-                    && !message.getGroups().isEmpty()) return true;
-            if (hasGroups(element.getNestedTypes())) return true;
-        }
-        return false;
+        return converted(() -> ProtoFiles.print(ProtoFiles.parse(DescriptorPrinter.print(descriptor()))));
     }
 
     @Override
     public String formattedText(String format) {
-        if (!format.equals("serialized") || hasGroups(file.getTypes())) return canonicalText;
-        var descriptor = DescriptorFormat.encode(DescriptorBuilder.build(file, types));
-        return Base64.getEncoder().encodeToString(descriptor);
+        if (!format.equals("serialized")) return canonicalText;
+        return converted(() -> Base64.getEncoder().encodeToString(DescriptorFormat.encode(descriptor())));
+    }
+
+    private JsonObject descriptor() {
+        return DescriptorBuilder.build(file, types);
+    }
+
+    /// A text that is made from the descriptor, if it describes the same records; otherwise the canonical text.
+    ///
+    /// Some files have no descriptor here: those with groups, and those that the parser accepts although the
+    /// compiler would not, for example because a service names an unknown type.
+    private String converted(Supplier<String> conversion) {
+        try {
+            var text = conversion.get();
+            var converted = new ProtobufSchema(ProtoFiles.parse(text), imported, text);
+            return converted.obstaclesToRead(this).isEmpty() ? text : canonicalText;
+        } catch (RuntimeException _) { // the library throws exceptions of several classes for invalid files
+            return canonicalText;
+        }
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.json.JsonValues;
+import io.millrace.registry.schema.DecodedRecord;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import io.millrace.registry.schema.EncodedRecord.Encoded;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -267,6 +269,52 @@ class ProtobufSchemaTest {
         assertEquals(
                 List.of("the field B.c has the type string, and the data has int32"), changed.obstaclesToRead(old));
         assertEquals(List.of(), old.obstaclesToRead(old));
+    }
+
+    /// The parser accepts these, although the compiler would not.
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "message M {} service S { rpc Get (Unknown) returns (M); }",
+                "extend Unknown { optional bool flag = 100; }",
+                "message M { extensions 1 to 9; } extend M { optional Unknown u = 1; }",
+                "message M { repeated int32 a = 1 [packed = 1t]; }",
+                "enum E { option allow_alias = maybe; A = 0; }",
+                "message M { optional int32 a = 1 [default = \"x\\n\\\"y\"]; }",
+                "message M { reserved \"a\\\"b\"; }",
+                "message M { reserved \"old\n\"; }"
+            })
+    void everyTextOfAnAcceptedFileCanBeParsedAgain(String text) {
+        var schema = parse(text);
+        assertTrue(schema.isEquivalentTo(parse(schema.canonicalText())));
+        for (var other : List.of(schema.normalizedText(), schema.formattedText("serialized")))
+            assertEquals(List.of(), parse(other).obstaclesToRead(schema));
+    }
+
+    @Test
+    void controlCharactersSurviveADescriptor() {
+        var schema = parse("syntax = \"proto2\"; message M { optional string s = 1 [default = \"a\\x01\"]; }");
+        assertEquals(
+                schema.canonicalText(),
+                parse(schema.formattedText("serialized")).canonicalText());
+    }
+
+    @Test
+    void theUpperHalfOfASigned32BitNumberHasNoMeaning() {
+        assertEquals("{\"n\":-2}", json(parse("message M { optional sint32 n = 1; }"), "00 08 83808080 70"));
+    }
+
+    @Test
+    void theLastFieldOfAOneofCounts() {
+        var schema = parse("syntax = \"proto3\"; message M { oneof o { int32 a = 1; int32 b = 2; } }");
+        assertEquals("{\"a\":3}", json(schema, "00 0801 1002 0803"));
+    }
+
+    @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aHugeNumberIsRefusedAtOnce() {
+        var encoded = parse("message M { optional int64 n = 1; }").encode(JsonValues.parse("{\"n\":\"1e99999999\"}"));
+        assertInstanceOf(DecodedRecord.Mismatch.class, encoded);
     }
 
     private static ParsedSchema parse(String text) {
