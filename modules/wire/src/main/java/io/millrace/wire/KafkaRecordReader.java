@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -43,6 +44,8 @@ public final class KafkaRecordReader implements RecordReader {
     }
 
     private CloseableIterator<Record> open(RecordBatch batch) throws MalformedRecords {
+        if (batch.codec() == CompressionType.SNAPPY.id)
+            SnappyCodec.checkSizes(batch.bytes().position(RecordBatch.HEADER_BYTES), maxDecompressedBytes);
         try {
             var kafkaBatch = MemoryRecords.readableRecords(batch.bytes()).firstBatch();
             if (kafkaBatch == null) throw new IllegalArgumentException("too few bytes");

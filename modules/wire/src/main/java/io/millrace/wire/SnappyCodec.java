@@ -5,6 +5,8 @@ import io.millrace.model.record.RecordReader.MalformedRecords;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.jspecify.annotations.Nullable;
 import org.xerial.snappy.Snappy;
 import org.xerial.snappy.SnappyError;
 
@@ -40,27 +42,49 @@ final class SnappyCodec implements KafkaBatchDecompressor.Codec {
         if (!compressed.hasRemaining()) throw malformed("there are no bytes");
         this.compressed = compressed;
         this.maxBytes = maxBytes;
-        hasChunks = isHeader();
+        hasChunks = isHeader(compressed);
         if (hasChunks) compressed.position(compressed.position() + HEADER_BYTES);
     }
 
-    private boolean isHeader() {
+    private static boolean isHeader(ByteBuffer compressed) {
         return compressed.remaining() >= HEADER_BYTES && compressed.getLong(compressed.position()) == MAGIC;
     }
 
     @Override
     public ByteBuffer next() throws MalformedRecords, RecordsTooLarge {
-        while (true) {
-            // streams may follow each other
-            if (hasChunks && isHeader()) compressed.position(compressed.position() + HEADER_BYTES);
-            // consumers ignore up to three bytes at the end
-            if (hasChunks ? compressed.remaining() < Integer.BYTES : !compressed.hasRemaining()) return reused.limit(0);
-            int size = hasChunks ? compressed.getInt() : compressed.remaining();
-            if (size < 0 || size > compressed.remaining()) throw malformed("a chunk has " + size + " bytes");
-            var chunk = compressed.slice(compressed.position(), size);
-            compressed.position(compressed.position() + size);
+        for (var chunk = nextChunk(compressed, hasChunks); chunk != null; chunk = nextChunk(compressed, hasChunks)) {
             var piece = decompress(chunk);
             if (piece.hasRemaining()) return piece;
+        }
+        return reused.limit(0);
+    }
+
+    /// Null at the end.
+    private static @Nullable ByteBuffer nextChunk(ByteBuffer compressed, boolean hasChunks) throws MalformedRecords {
+        // streams may follow each other
+        if (hasChunks && isHeader(compressed)) compressed.position(compressed.position() + HEADER_BYTES);
+        // consumers ignore up to three bytes at the end
+        if (hasChunks ? compressed.remaining() < Integer.BYTES : !compressed.hasRemaining()) return null;
+        int size = hasChunks ? compressed.getInt() : compressed.remaining();
+        if (size < 0 || size > compressed.remaining()) throw malformed("a chunk has " + size + " bytes");
+        var chunk = compressed.slice(compressed.position(), size);
+        compressed.position(compressed.position() + size);
+        return chunk;
+    }
+
+    /// Checks the sizes that the chunks claim, before snappy-java's stream reads them: it allocates that much first.
+    /// Needs no native library.
+    static void checkSizes(ByteBuffer compressed, int maxBytes) throws MalformedRecords {
+        boolean hasChunks = isHeader(compressed);
+        if (hasChunks) compressed.position(compressed.position() + HEADER_BYTES);
+        for (var chunk = nextChunk(compressed, hasChunks); chunk != null; chunk = nextChunk(compressed, hasChunks)) {
+            long limit = Math.min(maxBytes, (long) MAX_RATIO * chunk.remaining());
+            try {
+                long bytes = Integer.toUnsignedLong(new ByteBufferAccessor(chunk).readUnsignedVarint());
+                if (bytes > limit) throw malformed("a chunk claims %d bytes, more than %d".formatted(bytes, limit));
+            } catch (IllegalArgumentException | BufferUnderflowException e) {
+                throw new MalformedRecords("a chunk of snappy does not begin with its size", e);
+            }
         }
     }
 

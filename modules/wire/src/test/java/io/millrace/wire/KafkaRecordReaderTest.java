@@ -14,6 +14,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.apache.kafka.common.compress.Compression;
@@ -22,8 +23,12 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KafkaRecordReaderTest {
+
+    private static final String SNAPPY_HEADER = "82534e41505059000000000100000001";
 
     private final RecordReader reader = new KafkaRecordReader(1 << 20);
 
@@ -137,6 +142,20 @@ class KafkaRecordReaderTest {
         huge.putInt(17, new RecordBatch(huge, 0).computeCrc());
 
         assertThrows(RecordReader.MalformedRecords.class, () -> reader.read(batch(huge), _ -> {}));
+    }
+
+    /// The size of a chunk, of its content, and of the content of a block without chunks.
+    @ParameterizedTest
+    @ValueSource(strings = {SNAPPY_HEADER + "1f00000000", SNAPPY_HEADER + "00000006ffffffff0700", "ffffffff0700"})
+    void snappyGetsNoMemoryForWhatItOnlyClaims(String hex) {
+        var records = HexFormat.of().parseHex(hex);
+        var header = new BatchBuilder().add(LogRecord.of(1, null, null)).build();
+        var bytes = ByteBuffer.allocate(RecordBatch.HEADER_BYTES + records.length);
+        bytes.put(header.slice(0, RecordBatch.HEADER_BYTES)).put(records).flip();
+        bytes.putInt(8, bytes.remaining() - RecordBatch.PREFIX_BYTES).putShort(21, (short) 2);
+
+        var refusal = assertThrows(RecordReader.MalformedRecords.class, () -> reader.read(batch(bytes), _ -> {}));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("snappy: a chunk"), refusal.getMessage());
     }
 
     @Test
