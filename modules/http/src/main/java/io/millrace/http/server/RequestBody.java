@@ -94,7 +94,9 @@ final class RequestBody extends BlockInput {
 
     private String readLine() throws IOException {
         try {
-            return in.readLine(MAX_LINE);
+            var line = in.readLine(MAX_LINE);
+            if (RequestHead.hasControlCharacter(line)) throw new IOException("a line has a control character");
+            return line;
         } catch (MalformedRequestException e) {
             throw new IOException(e.getMessage(), e);
         }

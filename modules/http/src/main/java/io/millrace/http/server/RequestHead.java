@@ -43,9 +43,9 @@ record RequestHead(String method, URI target, String protocol, Headers headers, 
             if (++count > MAX_HEADERS) throw new MalformedRequestException(431, "there are too many headers");
             int colon = line.indexOf(':');
             if (colon < 0 || !isToken(line.substring(0, colon))) throw malformed("a header has no valid name");
-            var value = line.substring(colon + 1).strip();
+            var value = line.substring(colon + 1);
             if (hasControlCharacter(value)) throw malformed("a header has a control character");
-            headers.add(line.substring(0, colon), value);
+            headers.add(line.substring(0, colon), value.strip());
         }
         return headers;
     }
@@ -55,7 +55,8 @@ record RequestHead(String method, URI target, String protocol, Headers headers, 
         return !text.isEmpty();
     }
 
-    private static boolean hasControlCharacter(String value) {
+    /// Called before blanks are removed, because [String#strip] takes some control characters for blanks.
+    static boolean hasControlCharacter(String value) {
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
             if ((c < ' ' && c != '\t') || c == 0x7f) return true;

@@ -213,6 +213,16 @@ class HttpListenerTest {
         assertTrue(send(line + "\r\n\r\n").matches("(?s)HTTP/1.1 (400|505) .*"));
     }
 
+    /// A proxy may take them for a part of the value, or for the end of the line.
+    @ParameterizedTest
+    @ValueSource(strings = {"\13", "\f", "\r", "\34"})
+    void controlCharactersAreNoBlanks(String control) throws IOException {
+        var start = "POST /a HTTP/1.1\r\nConnection: close\r\nTransfer-Encoding:";
+        assertTrue(send(start + control + "chunked\r\n\r\n0\r\n\r\n").startsWith("HTTP/1.1 400"));
+        assertEquals("", send(start + "chunked\r\n\r\n0" + control + "\r\n\r\n"));
+        assertEquals("", send(start + "chunked\r\n\r\n0;a" + control + "b\r\n\r\n"));
+    }
+
     @Test
     void anInvalidChunkEndsTheConnection() throws IOException {
         assertEquals("", send("POST /a HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n-1\r\nx"));
