@@ -13,6 +13,10 @@ final class TokenExchange implements SaslExchange {
 
     private static final String ERROR = "{\"status\":\"invalid_token\"}";
 
+    private static final byte SEPARATOR = 1;
+    private static final int MAX_HEADER_BYTES = 300;
+    private static final int MAX_FIELDS = 100;
+
     private final TokenVerifier verifier;
 
     /// Why the token was refused; null before that.
@@ -26,6 +30,7 @@ final class TokenExchange implements SaslExchange {
     public LoginStep respond(byte[] message) {
         if (refusal != null) return new LoginStep.Refuse(refusal, ERROR);
         try {
+            checkLimits(message);
             var request = new OAuthBearerClientInitialResponse(message);
             return switch (verifier.verify(request.tokenValue())) {
                 case Result.Valid valid -> accept(valid, request.authorizationId());
@@ -34,6 +39,16 @@ final class TokenExchange implements SaslExchange {
             };
         } catch (SaslException e) {
             return new LoginStep.Refuse("the message with the token is malformed: " + e.getMessage(), ERROR);
+        }
+    }
+
+    /// Kafka's parser needs stack for each character of the header and for each field after it. The token is a field,
+    /// and may have any length.
+    private static void checkLimits(byte[] message) throws SaslException {
+        int fields = 0;
+        for (int i = 0; i < message.length; i++) {
+            if (message[i] == SEPARATOR && ++fields > MAX_FIELDS) throw new SaslException("it has too many fields");
+            if (fields == 0 && i >= MAX_HEADER_BYTES) throw new SaslException("its header is too long");
         }
     }
 

@@ -69,6 +69,16 @@ class TokenExchangeTest {
     }
 
     @Test
+    void longMessagesDoNotOverflowTheStack() {
+        var longName = "n,a=" + "a".repeat(50_000) + ",\1auth=Bearer good\1\1";
+        var manyFields = "n,,\1auth=Bearer good\1" + "x=y\1".repeat(15_000) + "\1";
+        for (var message : List.of(longName, manyFields))
+            assertInstanceOf(LoginStep.Refuse.class, exchange.respond(message.getBytes(UTF_8)));
+        var longToken = "n,,\1auth=Bearer " + "t".repeat(60_000) + "\1\1";
+        assertInstanceOf(LoginStep.Continue.class, exchange.respond(longToken.getBytes(UTF_8)));
+    }
+
+    @Test
     void aRefusalIsConfirmedByTheClient() throws SaslException {
         var client = new OAuthBearerSaslClient(new Token("stolen"));
         var step = assertInstanceOf(LoginStep.Continue.class, exchange.respond(client.evaluateChallenge(new byte[0])));
