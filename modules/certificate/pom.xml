@@ -11,4 +11,9 @@
   </parent>
   <artifactId>certificate</artifactId>
   <description>X.509 certificates: a certificate authority, and the PEM format.</description>
+  <dependencies>
+    <dependency><groupId>io.millrace</groupId><artifactId>model</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+  </dependencies>
 </project>

@@ -32,5 +32,6 @@
     <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>http</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId></dependency>
   </dependencies>
 </project>

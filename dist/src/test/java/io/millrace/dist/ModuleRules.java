@@ -50,6 +50,7 @@ final class ModuleRules {
     private static final Map<String, Set<String>> SAME_LAYER = Map.of(
             "config", Set.of("model"),
             "wire", Set.of("model"),
+            "certificate", Set.of("model"),
             "logdir", Set.of("disk"),
             "log", Set.of("disk", "logdir"),
             "replica", Set.of("rpc"),
@@ -186,7 +187,7 @@ final class ModuleRules {
             Map.entry("java/nio/channels/FileLock", Set.of("disk", "quorum", "node", "cli", "dist")),
             Map.entry(
                     "java/nio/file/Files",
-                    Set.of("disk", "quorum", "node", "cli", "dist", "certificate", "wire/library")),
+                    Set.of("disk", "quorum", "node", "cli", "dist", "certificate", "wire/library", "client/provider")),
             Map.entry("java/io/File", Set.of("disk", "quorum", "node", "cli", "dist")),
             Map.entry("java/io/RandomAccessFile", Set.of()),
             Map.entry("java/lang/foreign/", Set.of("disk", "model/system")),
@@ -198,6 +199,8 @@ final class ModuleRules {
             Map.entry("com/squareup/", Set.of("registry/protobuf")),
             Map.entry("com/networknt/", Set.of("registry/jsonschema")),
             Map.entry("kotlin/", Set.of("registry/protobuf")),
+            Map.entry("com/nimbusds/", Set.of("node/token")),
+            Map.entry("org/bouncycastle/", Set.of("certificate")),
             Map.entry("picocli/", Set.of("cli")),
             Map.entry("org/apache/commons/compress/", Set.of("dist/packaging")),
             Map.entry("org/tinylog/", Set.of("cli")));

@@ -9,10 +9,10 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.MessageDigest;
-import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,11 +20,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Issues certificates to servers and clients. Peers that trust [#certificate] accept them.
 ///
 /// The authority of a cluster is computed from its join token. So every node has it from the moment when it joins,
-/// nothing is stored, and no loss of a node can lose it. Its own certificate has the same name and key wherever it
+/// nothing is stored, and no loss of a node can lose it. Its own certificate has the same bytes wherever it
 /// is computed, and does not expire, so clients need it only once. Certificates can be issued and renewed wherever
 /// the token is known:
 ///
@@ -59,12 +60,29 @@ public final class CertificateAuthority {
     private static final int SERIAL_BITS = 120;
     private static final int KEY_ID_BYTES = 20;
 
-    private final PrivateKey key;
-    private final X509Certificate certificate;
+    private final DerivedKey derived;
     private final SecureRandom random = new SecureRandom();
 
-    private CertificateAuthority(KeyPair keys) throws GeneralSecurityException {
-        key = keys.getPrivate();
+    /// Computed when it is first needed, because that loads Bouncy Castle. Guarded by this object: a node's main
+    /// thread and the thread that renews its certificate share it.
+    private @Nullable CertifiedKey own;
+
+    private CertificateAuthority(DerivedKey derived) {
+        this.derived = derived;
+    }
+
+    private synchronized CertifiedKey own() {
+        try {
+            if (own == null) own = certify(derived.keyPair());
+            return own;
+        } catch (GeneralSecurityException e) {
+            throw unsupported(e);
+        }
+    }
+
+    /// An issuer and a serial number name one certificate (RFC 5280, section 4.1.2.2), and Firefox refuses a second
+    /// one. So neither the content nor the signature has anything random.
+    private static CertifiedKey certify(KeyPair keys) throws GeneralSecurityException {
         var keyId = keyId(keys.getPublic());
         var name =
                 CertificateSubject.nameOf("Millrace cluster " + HexFormat.of().formatHex(keyId, 0, 4));
@@ -74,14 +92,22 @@ public final class CertificateAuthority {
                 UnsignedCertificate.extension(BASIC_CONSTRAINTS, true, constraints),
                 UnsignedCertificate.extension(KEY_USAGE, true, SIGNS_CERTIFICATES),
                 UnsignedCertificate.extension(SUBJECT_KEY_ID, false, Der.octetString(keyId)));
-        certificate = new UnsignedCertificate(name, name, keys.getPublic(), BigInteger.ONE, START, NEVER, extensions)
-                .sign(key);
+        var unsigned = new UnsignedCertificate(
+                name, name, keys.getPublic(), serialOf(keys.getPublic()), START, NEVER, extensions);
+        var signature = P256.signRepeatably((ECPrivateKey) keys.getPrivate(), unsigned.content());
+        return new CertifiedKey(keys.getPrivate(), List.of(unsigned.withSignature(signature)));
+    }
+
+    /// The serial number of a certificate that its own key signs. It is never 1: clients trust certificates with
+    /// that number and with random signatures, which release 0.2 has written.
+    private static BigInteger serialOf(PublicKey key) throws GeneralSecurityException {
+        return new BigInteger(1, keyId(key), 0, SERIAL_BITS / Byte.SIZE).setBit(SERIAL_BITS);
     }
 
     /// The authority of the cluster with this join token.
     public static CertificateAuthority ofCluster(String joinToken) {
         try {
-            return new CertificateAuthority(DerivedKey.derive(joinToken.strip().getBytes(US_ASCII), PURPOSE));
+            return new CertificateAuthority(new DerivedKey(joinToken.strip().getBytes(US_ASCII), PURPOSE));
         } catch (GeneralSecurityException e) {
             throw unsupported(e);
         }
@@ -96,7 +122,7 @@ public final class CertificateAuthority {
             var extensions = List.of(
                     UnsignedCertificate.extension(SUBJECT_KEY_ID, false, Der.octetString(keyId(keys.getPublic()))));
             var certificate = new UnsignedCertificate(
-                            name, name, keys.getPublic(), BigInteger.ONE, START, NEVER, extensions)
+                            name, name, keys.getPublic(), serialOf(keys.getPublic()), START, NEVER, extensions)
                     .sign(keys.getPrivate());
             return new CertifiedKey(keys.getPrivate(), List.of(certificate));
         } catch (GeneralSecurityException e) {
@@ -106,7 +132,26 @@ public final class CertificateAuthority {
 
     /// The certificate of the authority itself, for those who are to trust it. It is no secret.
     public X509Certificate certificate() {
-        return certificate;
+        return own().certificate();
+    }
+
+    /// Whether the certificate of an authority is the one that this release computes, and not one of release 0.2.
+    public static boolean isCurrent(X509Certificate certificate) {
+        try {
+            return certificate.getSerialNumber().equals(serialOf(certificate.getPublicKey()));
+        } catch (GeneralSecurityException e) {
+            throw unsupported(e);
+        }
+    }
+
+    /// Whether `other` is a certificate of this authority, also one that an older release has written. This is much
+    /// cheaper than computing [#certificate].
+    public boolean hasKeyOf(X509Certificate other) {
+        try {
+            return derived.hasPublicKey(other.getPublicKey());
+        } catch (GeneralSecurityException e) {
+            throw unsupported(e);
+        }
     }
 
     /// A trust store in memory with the certificate of the authority as its only entry.
@@ -114,7 +159,7 @@ public final class CertificateAuthority {
         try {
             var store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
-            store.setCertificateEntry("authority", certificate);
+            store.setCertificateEntry("authority", certificate());
             return store;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("this JDK cannot create a trust store", e);
@@ -130,15 +175,15 @@ public final class CertificateAuthority {
         try {
             var keys = generateKeys();
             var issued = new UnsignedCertificate(
-                            certificate.getSubjectX500Principal(),
+                            certificate().getSubjectX500Principal(),
                             subject.name(),
                             keys.getPublic(),
                             new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS),
                             now.minus(CLOCK_DIFFERENCE),
                             now.plus(validity),
                             extensions(subject, keys.getPublic()))
-                    .sign(key);
-            return new CertifiedKey(keys.getPrivate(), List.of(issued, certificate));
+                    .sign(own().key());
+            return new CertifiedKey(keys.getPrivate(), List.of(issued, certificate()));
         } catch (GeneralSecurityException e) {
             throw unsupported(e);
         }
@@ -147,7 +192,7 @@ public final class CertificateAuthority {
     /// A server may use its certificate as a client as well. A client must not be able to act as a server.
     private List<byte[]> extensions(CertificateSubject subject, PublicKey subjectKey) throws GeneralSecurityException {
         var extensions = new ArrayList<byte[]>();
-        var issuerKeyId = Der.sequence(Der.implicit(0, keyId(certificate.getPublicKey())));
+        var issuerKeyId = Der.sequence(Der.implicit(0, keyId(certificate().getPublicKey())));
         extensions.add(UnsignedCertificate.extension(AUTHORITY_KEY_ID, false, issuerKeyId));
         extensions.add(UnsignedCertificate.extension(SUBJECT_KEY_ID, false, Der.octetString(keyId(subjectKey))));
         extensions.add(UnsignedCertificate.extension(KEY_USAGE, true, SIGNS_CONNECTIONS));
@@ -163,7 +208,7 @@ public final class CertificateAuthority {
 
     private static KeyPair generateKeys() throws GeneralSecurityException {
         var generator = KeyPairGenerator.getInstance("EC");
-        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        generator.initialize(new ECGenParameterSpec(P256.NAME));
         return generator.generateKeyPair();
     }
 

@@ -43,7 +43,15 @@ record UnsignedCertificate(
 
     /// @param issuerKey the private key of the issuer, on the curve P-256
     X509Certificate sign(PrivateKey issuerKey) throws GeneralSecurityException {
-        var content = Der.sequence(
+        var signature = Signature.getInstance("SHA256withECDSA");
+        signature.initSign(issuerKey);
+        signature.update(content());
+        return withSignature(signature.sign());
+    }
+
+    /// The bytes to sign.
+    byte[] content() {
+        return Der.sequence(
                 Der.explicit(0, Der.integer(VERSION_3)),
                 Der.integer(serial),
                 ECDSA_WITH_SHA256,
@@ -52,10 +60,11 @@ record UnsignedCertificate(
                 subject.getEncoded(),
                 key.getEncoded(),
                 Der.explicit(3, Der.sequence(extensions.toArray(byte[][]::new))));
-        var signature = Signature.getInstance("SHA256withECDSA");
-        signature.initSign(issuerKey);
-        signature.update(content);
-        var certificate = Der.sequence(content, ECDSA_WITH_SHA256, Der.bitString(0, signature.sign()));
+    }
+
+    /// @param signature of the [#content], with ECDSA and SHA-256
+    X509Certificate withSignature(byte[] signature) throws GeneralSecurityException {
+        var certificate = Der.sequence(content(), ECDSA_WITH_SHA256, Der.bitString(0, signature));
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate));
     }

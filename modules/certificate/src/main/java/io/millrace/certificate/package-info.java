@@ -4,12 +4,13 @@
 ///
 /// - **Responsible for** certificate authorities, the certificates that they issue, the PEM format, and files
 ///   that only their owner can read ([SecretFile]).
-/// - **Not responsible for** settings and TLS connections.
+/// - **Not responsible for** TLS connections.
 /// - **Used by** `net`, `node` and `cli`, and by tests that need certificates.
-/// - **Thread** any; all types are immutable.
+/// - **Thread** any; all types are thread-safe.
 ///
 /// Read [CertificateAuthority] first, then [CertifiedKey]. `Der` writes the encoding of certificates, and
-/// `DerivedKey` computes the key of an authority from a secret.
+/// `DerivedKey` computes the key of an authority from a secret. [PemSettings] and `PemReader` read the keys that
+/// people bring. Only `P256` and `OpenSslKeys` load Bouncy Castle.
 @NullMarked
 package io.millrace.certificate;
 

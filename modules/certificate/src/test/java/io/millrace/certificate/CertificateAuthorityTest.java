@@ -1,14 +1,19 @@
 package io.millrace.certificate;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +36,21 @@ class CertificateAuthorityTest {
     private static final Duration VALIDITY = Duration.ofDays(365);
 
     private static final CertificateAuthority AUTHORITY = CertificateAuthority.ofCluster("millrace-token");
+    /// The `ca.pem` that release 0.2 has written for the same token.
+    private static final String RELEASED = """
+            -----BEGIN CERTIFICATE-----
+            MIIBfzCCASSgAwIBAgIBATAKBggqhkjOPQQDAjAkMSIwIAYDVQQDDBlNaWxscmFj
+            ZSBjbHVzdGVyIDBjMTczZDE4MCAXDTI1MDEwMTAwMDAwMFoYDzk5OTkxMjMxMjM1
+            OTU5WjAkMSIwIAYDVQQDDBlNaWxscmFjZSBjbHVzdGVyIDBjMTczZDE4MFkwEwYH
+            KoZIzj0CAQYIKoZIzj0DAQcDQgAEa4+0ED00Okvlq4ue9ow/6TRxFINya8LynVSo
+            dn6pa9KtL6NfgfZ2foNjmWH9N0jpnP4V9DqHB5A6V4sADG3r9KNFMEMwEgYDVR0T
+            AQH/BAgwBgEB/wIBADAOBgNVHQ8BAf8EBAMCAgQwHQYDVR0OBBYEFAwXPRgjgEFJ
+            iUTjjRodMZpujG6WMAoGCCqGSM49BAMCA0kAMEYCIQCbPHLKAgftYqO8oEDGblAO
+            i33gjYN16Z8HpBMerePZGAIhAP2V+ixFJbZy76/eQZzQDJYXcZBmGrhRlGqWCV9M
+            DjBz
+            -----END CERTIFICATE-----
+            """;
+
     private static final CertificateSubject SERVER =
             CertificateSubject.server("node 1", List.of("127.0.0.1", "::1", "localhost"));
 
@@ -51,6 +71,41 @@ class CertificateAuthorityTest {
         assertEquals(
                 "CN=Millrace cluster 0c173d18",
                 AUTHORITY.certificate().getSubjectX500Principal().getName());
+    }
+
+    /// Firefox refuses a server that sends another certificate than it knows under that issuer and serial number.
+    @Test
+    void oneSerialNumberNamesOneCertificate() {
+        assertEquals(
+                AUTHORITY.certificate(),
+                CertificateAuthority.ofCluster("millrace-token").certificate());
+        assertNotEquals(BigInteger.ONE, AUTHORITY.certificate().getSerialNumber());
+        assertTrue(CertificateAuthority.isCurrent(AUTHORITY.certificate()));
+    }
+
+    @Test
+    void clientsThatTrustTheCertificateOfAnOlderReleaseAcceptNewServers() throws Exception {
+        var released = (X509Certificate) CertificateFactory.getInstance("X.509")
+                .generateCertificate(new ByteArrayInputStream(RELEASED.getBytes(US_ASCII)));
+        assertTrue(AUTHORITY.hasKeyOf(released));
+        assertFalse(CertificateAuthority.isCurrent(released));
+        var store = AUTHORITY.toTrustStore();
+        store.setCertificateEntry("authority", released);
+        var trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        var chain = AUTHORITY.issue(SERVER, Instant.now(), VALIDITY).chain().toArray(X509Certificate[]::new);
+        ((X509TrustManager) trust.getTrustManagers()[0]).checkServerTrusted(chain, "ECDHE_ECDSA");
+    }
+
+    @Test
+    void aTextIsRefusedIfItIsCutOffOrHasSeveralKeys() {
+        var text = AUTHORITY.issue(SERVER, Instant.now(), VALIDITY).toPem();
+        var cutOff = assertThrows(
+                IllegalArgumentException.class, () -> CertifiedKey.parse(text.substring(0, text.length() - 50)));
+        assertEquals("is incomplete: a line with BEGIN has no line with END", cutOff.getMessage());
+        var other = AUTHORITY.issue(SERVER, Instant.now(), VALIDITY).toPem();
+        var twoKeys = assertThrows(IllegalArgumentException.class, () -> CertifiedKey.parse(text + other));
+        assertEquals("has 2 private keys; keep one", twoKeys.getMessage());
     }
 
     /// The computation has two cases, which random tokens reach equally often.

@@ -66,6 +66,11 @@ public final class Main {
     public static int run(CommandContext context, String... words) {
         var args = helpToFlag(words);
         var line = commandLine(context, args);
+        var unreadable = ArgumentFiles.findUnreadable(List.of(args));
+        if (unreadable.isPresent()) {
+            context.err().println("millrace: " + unreadable.get());
+            return ExitCode.USAGE;
+        }
         try {
             int exit = line.execute(args);
             context.out().flush();

@@ -15,6 +15,7 @@
 /// - `group`: members, descriptions and offsets of groups
 /// - `cluster`: nodes, settings, and what is wrong with a cluster
 /// - `deadletter`: listing, redriving and purging dead letters
+/// - `provider`: config providers for files, which nodes and the command line share
 @NullMarked
 package io.millrace.client;
 

@@ -23,7 +23,7 @@ public final class TlsSettings {
             ConfigKey.ofPassword("ssl.keystore.password").doc("The password of the key store; PEM files have none.");
 
     public static final ConfigKey<String> KEYSTORE_KEY = ConfigKey.ofPassword("ssl.keystore.key")
-            .doc("The private key itself instead of a file, as PEM (PKCS #8). Needs ssl.keystore.certificate.chain.");
+            .doc("The private key itself instead of a file, as PEM. Needs ssl.keystore.certificate.chain.");
 
     public static final ConfigKey<String> CERTIFICATE_CHAIN = ConfigKey.ofPassword("ssl.keystore.certificate.chain")
             .doc("The certificate itself instead of a file, as PEM, followed by the certificates of its issuers.");

@@ -14,12 +14,6 @@ import tools.jackson.core.JsonToken;
 /// Reads and writes JSON, as maps, lists, strings, numbers, booleans and nulls. Documents are written on one line.
 public final class Json {
 
-    /// What becomes of members of an object with the same name.
-    private enum Duplicates {
-        LAST_COUNTS,
-        REFUSED
-    }
-
     private Json() {}
 
     /// A JSON object whose fields keep the given order.
@@ -48,7 +42,7 @@ public final class Json {
     public static @Nullable Object parse(byte[] document) {
         try (var parser = JsonStreams.parser(document)) {
             parser.nextToken();
-            var tree = readValue(parser, Duplicates.LAST_COUNTS);
+            var tree = readValue(parser);
             if (parser.nextToken() != null) throw new IllegalArgumentException("more than one JSON document");
             return tree;
         } catch (JacksonException e) {
@@ -56,40 +50,21 @@ public final class Json {
         }
     }
 
-    /// Parses an object that two parsers must not understand differently, such as a signed token.
-    ///
-    /// @throws IllegalArgumentException if it is not exactly one object, or has a member twice; the message
-    ///     continues a sentence that begins with the name of the document
-    public static Map<String, @Nullable Object> parseStrictObject(byte[] document) {
-        try (var parser = JsonStreams.parser(document)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT)
-                throw new IllegalArgumentException("is not a JSON object");
-            var object = readObject(parser, Duplicates.REFUSED);
-            if (parser.nextToken() != null) throw new IllegalArgumentException("is more than one JSON object");
-            return object;
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException("is not JSON", e);
-        }
-    }
-
-    private static Map<String, @Nullable Object> readObject(JsonParser parser, Duplicates duplicates) {
+    private static Map<String, @Nullable Object> readObject(JsonParser parser) {
         var object = new LinkedHashMap<String, @Nullable Object>();
         for (var name = parser.nextName(); name != null; name = parser.nextName()) {
             parser.nextToken();
-            var value = readValue(parser, duplicates);
-            if (duplicates == Duplicates.REFUSED && object.containsKey(name))
-                throw new IllegalArgumentException("has the member '%s' twice".formatted(name));
-            object.put(name, value);
+            object.put(name, readValue(parser));
         }
         return object;
     }
 
-    private static @Nullable Object readValue(JsonParser parser, Duplicates duplicates) {
+    private static @Nullable Object readValue(JsonParser parser) {
         return switch (parser.currentToken()) {
-            case START_OBJECT -> readObject(parser, duplicates);
+            case START_OBJECT -> readObject(parser);
             case START_ARRAY -> {
                 List<@Nullable Object> list = new ArrayList<>();
-                while (parser.nextToken() != JsonToken.END_ARRAY) list.add(readValue(parser, duplicates));
+                while (parser.nextToken() != JsonToken.END_ARRAY) list.add(readValue(parser));
                 yield list;
             }
             case VALUE_STRING -> parser.getString();

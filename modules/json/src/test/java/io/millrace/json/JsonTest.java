@@ -28,23 +28,6 @@ final class JsonTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "[1] | is not a JSON object",
-                "{} {} | is more than one JSON object",
-                "{\"a\" | is not JSON",
-                "{\"a\":null,\"a\":1} | has the member 'a' twice",
-                "{\"a\":[{\"b\":1,\"b\":1}]} | has the member 'b' twice"
-            })
-    void aStrictObjectHasOnlyOneReading(String document, String message) {
-        var failure =
-                assertThrows(IllegalArgumentException.class, () -> Json.parseStrictObject(document.getBytes(UTF_8)));
-        assertEquals(message, failure.getMessage());
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            value = {
                 "[] | the body is no object", "{\"max\":11} | max is not a whole number from 0 to 10",
                 "{\"max\":1} 2 | there is more after the object",
                         "{\"max\":1 | the body is not valid JSON: it ends too early"

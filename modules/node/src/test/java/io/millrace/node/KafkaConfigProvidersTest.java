@@ -5,14 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigProviders;
+import io.millrace.model.UserText;
 import io.millrace.node.startup.KafkaConfigProviders;
 import io.millrace.node.startup.StartupException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KafkaConfigProvidersTest {
 
@@ -52,6 +56,27 @@ class KafkaConfigProvidersTest {
         assertEquals("7", settings.texts().get("num.partitions"));
         assertEquals(System.getenv("PATH"), settings.texts().get("log.dirs"));
         assertEquals(List.of(), settings.warnings());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void filesMayBeginWithAByteOrderMark(String name) throws Exception {
+        var encoding = Charset.forName(name);
+        var zone = Files.writeString(temp.resolve("zone.properties"), UserText.MARK + "zone=ä\r\n", encoding);
+        Files.writeString(temp.resolve("row"), UserText.MARK + "7", encoding);
+        var settings = DEFINITIONS + "broker.rack=${file:%s:zone}-${dir:%s:row}\r\n".formatted(zone, temp);
+        var file = Files.writeString(temp.resolve("server.properties"), UserText.MARK + settings, encoding);
+        var options = StartOptions.parse(List.of("--config", file.toString()));
+        assertEquals("ä-7", options.settings().texts().get("broker.rack"));
+    }
+
+    @Test
+    void aDirectoryProviderReadsOnlyItsAllowedPaths() throws Exception {
+        var inner = Files.createDirectory(temp.resolve("inner"));
+        Files.writeString(temp.resolve("row"), "7");
+        var allowed = "config.providers.dir.param.allowed.paths=" + inner + "\n";
+        assertRefused("outside allowed.paths", allowed + "broker.rack=${dir:%s:row}".formatted(temp));
+        assertRefused("outside allowed.paths", allowed + "broker.rack=${dir:%s:../row}".formatted(inner));
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.json.Json;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +45,7 @@ final class Issuer {
     /// Replaces a certificate of this cluster and its key. The same users can read the file.
     int renew(Path file, CliCommand command) throws CommandException {
         var existing = CertifiedKey.parse(read(file)).chain();
-        var issuerKey = authority().certificate().getPublicKey();
-        if (!existing.getLast().getPublicKey().equals(issuerKey))
+        if (!authority().hasKeyOf(existing.getLast()))
             throw new CommandException(
                     ExitCode.FAILED,
                     "the cluster has not issued %s, and who trusts its issuer would refuse a new one".formatted(file),
@@ -80,7 +80,7 @@ final class Issuer {
 
     static String read(Path file) throws CommandException {
         try {
-            return Files.readString(file);
+            return UserText.decode(Files.readAllBytes(file));
         } catch (IOException e) {
             throw ErrorExplanation.ofFile(e, file);
         }

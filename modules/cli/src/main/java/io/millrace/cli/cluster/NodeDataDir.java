@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ public record NodeDataDir(int nodeId, String token, SortedMap<Integer, String> a
         var file = directory.resolve(TOKEN_FILE);
         if (!Files.exists(file)) return Optional.empty();
         try {
-            return Files.readAllLines(file).stream().findFirst();
+            return UserText.decode(Files.readAllBytes(file)).lines().findFirst();
         } catch (IOException e) {
             throw ErrorExplanation.ofFile(e, file);
         }

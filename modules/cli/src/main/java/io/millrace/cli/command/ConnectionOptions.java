@@ -3,7 +3,6 @@ package io.millrace.cli.command;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -212,19 +210,11 @@ public final class ConnectionOptions {
                         + "--bootstrap HOST:PORT,..., or MILLRACE_BOOTSTRAP for all commands)";
     }
 
-    private Map<String, Object> readCommandConfig() throws CommandException {
+    private Map<String, String> readCommandConfig() throws CommandException {
         if (commandConfig == null) return Map.of();
-        var fileProperties = new Properties();
-        try (var reader = Files.newBufferedReader(commandConfig)) {
-            fileProperties.load(reader);
-        } catch (IOException | IllegalArgumentException e) {
-            var failure = ErrorExplanation.ofFile(e, commandConfig);
-            throw new CommandException(ExitCode.USAGE, "--command-config: " + failure.getMessage(), null, e);
-        }
-        var properties = new HashMap<String, Object>();
-        fileProperties.stringPropertyNames().forEach(name -> properties.put(name, fileProperties.getProperty(name)));
-        configuredBootstrap = fileProperties.getProperty("bootstrap.servers");
-        var login = USER_IN_LOGIN.matcher(fileProperties.getProperty("sasl.jaas.config", ""));
+        var properties = ClientSettingsFile.read(commandConfig);
+        configuredBootstrap = properties.get("bootstrap.servers");
+        var login = USER_IN_LOGIN.matcher(properties.getOrDefault("sasl.jaas.config", ""));
         if (login.find()) user = login.group(1);
         return properties;
     }

@@ -9,10 +9,10 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.KafkaConfigImport;
 import io.millrace.config.KafkaConfigImport.Outcome;
 import io.millrace.config.KafkaConfigImport.Setting;
-import io.millrace.config.PropertyFileText;
 import io.millrace.config.SettingRegistry;
 import io.millrace.config.StartupConfig;
 import io.millrace.json.Json;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
@@ -41,6 +41,8 @@ import picocli.CommandLine.Parameters;
         })
 final class ConfigImport extends CliCommand {
 
+    private static final int MAX_BYTES = 1 << 20;
+
     private static final String HIDDEN = "(hidden)";
 
     @Parameters(paramLabel = "FILE", description = "The settings of a Kafka broker.")
@@ -58,15 +60,22 @@ final class ConfigImport extends CliCommand {
     @Override
     public int run() throws Exception {
         if (Files.isDirectory(file)) throw CommandException.usage(file + " is a directory, not a file");
-        if (Files.size(file) > PropertyFileText.MAX_BYTES)
+        if (Files.size(file) > MAX_BYTES)
             throw CommandException.usage(file + " is larger than 1 MiB; it does not seem to be a settings file");
-        var text = PropertyFileText.decode(Files.readAllBytes(file));
-        if (text.isEmpty()) throw CommandException.usage(file + " is not text; it does not seem to be a settings file");
-        var imported = KafkaConfigImport.read(file.toString(), text.get());
+        var imported = KafkaConfigImport.read(file.toString(), decode(Files.readAllBytes(file)));
         if (out != null) write(out, imported);
         if (json) printJson(imported);
         else printText(imported);
         return imported.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private String decode(byte[] bytes) throws CommandException {
+        try {
+            return UserText.decode(bytes);
+        } catch (IOException e) {
+            throw new CommandException(
+                    ExitCode.USAGE, file + " is not text; it does not seem to be a settings file", null, e);
+        }
     }
 
     /// Settings can contain passwords, so only the owner can read them.

@@ -7,6 +7,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.cli.query.OffsetLookup;
 import io.millrace.json.Json;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ record OffsetsFile(GroupType type, SortedMap<TopicPartition, @Nullable OffsetAnd
                 throw CommandException.usage(file + " is larger than " + ByteSizeFormat.format(MAX_BYTES)
                         + ", too large for a file of offsets");
             }
-            return parse(Files.readAllBytes(file), group);
+            return parse(UserText.decode(Files.readAllBytes(file)), group);
         } catch (IOException e) {
             throw ErrorExplanation.ofFile(e, file);
         } catch (IllegalArgumentException | ArithmeticException e) {
@@ -50,11 +51,10 @@ record OffsetsFile(GroupType type, SortedMap<TopicPartition, @Nullable OffsetAnd
         }
     }
 
-    static OffsetsFile parse(byte[] text, String group) {
-        var plain = new String(text, StandardCharsets.UTF_8);
-        return plain.stripLeading().startsWith("{")
-                ? parseJson(text)
-                : new OffsetsFile(GroupType.CLASSIC, parseLines(plain, group));
+    static OffsetsFile parse(String text, String group) {
+        return text.stripLeading().startsWith("{")
+                ? parseJson(text.getBytes(StandardCharsets.UTF_8))
+                : new OffsetsFile(GroupType.CLASSIC, parseLines(text, group));
     }
 
     /// The JSON of one partition; `committed` is null if there is no offset.

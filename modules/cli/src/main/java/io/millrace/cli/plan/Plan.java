@@ -8,7 +8,9 @@ import io.millrace.cli.command.OptionConverter;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.plan.CapacityPlan.Figure;
 import io.millrace.json.Json;
+import io.millrace.model.UserText;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -141,7 +143,7 @@ public final class Plan extends CliCommand {
     }
 
     private static MonthlyCost readPrices(Path file) throws CommandException, IOException {
-        try (var reader = Files.newBufferedReader(file)) {
+        try (var reader = new StringReader(UserText.decode(Files.readAllBytes(file)))) {
             return MonthlyCost.read(reader);
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("%s: %s".formatted(file, e.getMessage()));

@@ -5,6 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.InputLines;
 import io.millrace.cli.command.InterruptHandler;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.cli.query.NodeQueries;
@@ -46,7 +47,9 @@ import picocli.CommandLine.Parameters;
             "          millrace consume a --json | millrace produce b --format json",
             "JSON input, one object per line: {\"key\",\"value\",\"headers\",\"partition\",\"timestamp\"}; only value"
                     + " is",
-            "required, null is a tombstone, keyBase64 and valueBase64 take bytes. Text is sent byte for byte.",
+            "required, null is a tombstone, keyBase64 and valueBase64 take bytes.",
+            "Input that begins with a byte-order mark, in UTF-16, or with a line that ends in CR is read as such a",
+            "text file. All other input, and each --file, is sent byte for byte.",
             "It stops at the first record that cannot be sent, with exit code 1, unless --keep-going is given.",
             "--verbose --json: {\"topic\",\"partition\",\"offset\",\"timestamp\"} per record."
         })
@@ -87,6 +90,9 @@ public final class Produce extends CliCommand {
 
     @Option(names = "--format", paramLabel = "FORMAT", description = "text (default), json, hex or base64.")
     private String format = "text";
+
+    @Option(names = "--raw", description = "Send the lines of standard input byte for byte, however it begins.")
+    private boolean raw;
 
     @Option(
             names = "--schema",
@@ -232,11 +238,12 @@ public final class Produce extends CliCommand {
         return count != null && !(values.isEmpty() && files.isEmpty());
     }
 
-    private RecordSource openSource(RecordParser parser) {
+    private RecordSource openSource(RecordParser parser) throws IOException {
         if (!files.isEmpty()) return RecordSource.files(files, parser);
         if (!values.isEmpty()) return RecordSource.arguments(values, parser);
         if (context().isInputTerminal()) note("one record per line; end with Ctrl-D");
-        return RecordSource.lines(context().in(), parser);
+        return RecordSource.lines(
+                raw ? InputLines.raw(context().in()) : InputLines.open(context().in()), parser);
     }
 
     private void printSent(RecordSender.Sent record) {

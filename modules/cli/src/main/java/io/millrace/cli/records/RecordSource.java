@@ -4,10 +4,8 @@ import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import io.millrace.cli.command.InputLines;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,27 +26,11 @@ interface RecordSource {
     @Nullable
     ProducerRecord<byte[], byte[]> next() throws CommandException, IOException;
 
-    /// Reads lines that end with a newline. Other bytes, such as a carriage return, belong to the line.
-    static RecordSource lines(InputStream in, RecordParser parser) {
-        var buffered = new BufferedInputStream(in, 1 << 16);
-        return new RecordSource() {
-            private long number;
-
-            @Override
-            public @Nullable ProducerRecord<byte[], byte[]> next() throws CommandException, IOException {
-                var line = new ByteArrayOutputStream(128);
-                int b;
-                while ((b = buffered.read()) >= 0 && b != '\n') {
-                    if (line.size() >= MAX_RECORD_BYTES) {
-                        throw CommandException.usage(
-                                "line " + (number + 1) + " is longer than " + ByteSizeFormat.format(MAX_RECORD_BYTES));
-                    }
-                    line.write(b);
-                }
-                if (b < 0 && line.size() == 0) return null;
-                number++;
-                return parse(parser::parseLine, line.toByteArray(), "line " + number);
-            }
+    /// Parses each line.
+    static RecordSource lines(InputLines lines, RecordParser parser) {
+        return () -> {
+            var line = lines.next(MAX_RECORD_BYTES);
+            return line == null ? null : parse(parser::parseLine, line, "line " + lines.number());
         };
     }
 

@@ -5,6 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.json.Json;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ final class NewSchema {
     private Map<String, @Nullable Object> toRequest() throws CommandException {
         String text;
         try {
-            text = Files.readString(file);
+            text = UserText.decode(Files.readAllBytes(file));
         } catch (IOException e) {
             throw ErrorExplanation.ofFile(e, file);
         }

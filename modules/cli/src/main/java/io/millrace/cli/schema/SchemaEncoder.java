@@ -1,14 +1,12 @@
 package io.millrace.cli.schema;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.millrace.cli.command.CommandException;
 import io.millrace.json.JsonValues;
+import io.millrace.model.UserText;
 import io.millrace.registry.SchemaRegistry;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import io.millrace.registry.schema.EncodedRecord.Encoded;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.io.IOException;
 
 /// Encodes JSON by the latest version of a subject, with its schema id before it, as Confluent's serializers do.
 public final class SchemaEncoder {
@@ -33,9 +31,9 @@ public final class SchemaEncoder {
     public byte[] encode(byte[] json) {
         String text;
         try {
-            text = UTF_8.newDecoder().decode(ByteBuffer.wrap(json)).toString();
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("the text is not valid UTF-8", e);
+            text = UserText.decode(json);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("it is not JSON: " + e.getMessage(), e);
         }
         return switch (schemas.encode(subject, JsonValues.parse(text))) {
             case Encoded(var data) -> {

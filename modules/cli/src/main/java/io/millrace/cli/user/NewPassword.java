@@ -1,14 +1,13 @@
 package io.millrace.cli.user;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
-import java.io.BufferedReader;
+import io.millrace.cli.command.InputLines;
+import io.millrace.model.UserText;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -20,6 +19,7 @@ import picocli.CommandLine.Option;
 final class NewPassword {
 
     private static final int MIN_LENGTH = 8;
+    private static final int MAX_LINE_BYTES = 1 << 20;
 
     @Option(
             names = "--password-file",
@@ -40,10 +40,7 @@ final class NewPassword {
             char[] repeated = console.readPassword("The same again: ");
             if (!Arrays.equals(typed, repeated)) throw CommandException.usage("the passwords are not the same");
             password = typed == null ? "" : new String(typed);
-        } else {
-            var line = new BufferedReader(new InputStreamReader(context.in(), UTF_8)).readLine();
-            password = line == null ? "" : line;
-        }
+        } else password = readInput(context.in());
         if (password.length() < MIN_LENGTH)
             throw new CommandException(
                     ExitCode.USAGE,
@@ -52,10 +49,18 @@ final class NewPassword {
         return password;
     }
 
-    private static String readFile(Path file) throws CommandException {
-        try (var lines = Files.newBufferedReader(file)) {
-            var line = lines.readLine();
-            return line == null ? "" : line;
+    private static String firstLine(byte[] text) throws IOException {
+        return UserText.decode(text).lines().findFirst().orElse("");
+    }
+
+    static String readInput(InputStream in) throws CommandException, IOException {
+        var line = InputLines.open(in).next(MAX_LINE_BYTES);
+        return line == null ? "" : firstLine(line);
+    }
+
+    static String readFile(Path file) throws CommandException {
+        try {
+            return firstLine(Files.readAllBytes(file));
         } catch (IOException e) {
             throw ErrorExplanation.ofFile(e, file);
         }

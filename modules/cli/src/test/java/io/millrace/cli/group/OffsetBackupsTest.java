@@ -1,6 +1,5 @@
 package io.millrace.cli.group;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -145,10 +144,9 @@ class OffsetBackupsTest {
 
     @Test
     void exportsOfKafkasToolAreRead() {
-        var one = OffsetsFile.parse("\"orders\",0,12\norders,1,3\n".getBytes(UTF_8), "billing")
-                .offsets();
+        var one = OffsetsFile.parse("\"orders\",0,12\norders,1,3\n", "billing").offsets();
         assertEquals(Map.of(ZERO, new OffsetAndMetadata(12), ONE, new OffsetAndMetadata(3)), one);
-        var several = OffsetsFile.parse("billing,orders,0,12\nother,orders,1,3\n".getBytes(UTF_8), "billing")
+        var several = OffsetsFile.parse("billing,orders,0,12\nother,orders,1,3\n", "billing")
                 .offsets();
         assertEquals(Map.of(ZERO, new OffsetAndMetadata(12)), several);
     }

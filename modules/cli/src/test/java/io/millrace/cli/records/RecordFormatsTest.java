@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.InputLines;
 import io.millrace.cli.command.StandardOutput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -212,7 +213,8 @@ class RecordFormatsTest {
 
     @Test
     void theLastLineNeedsNoNewline() throws Exception {
-        var source = RecordSource.lines(new ByteArrayInputStream("a\n\nb".getBytes(UTF_8)), parser("text", null, null));
+        var source = RecordSource.lines(
+                InputLines.open(new ByteArrayInputStream("a\n\nb".getBytes(UTF_8))), parser("text", null, null));
         assertEquals("a", text(value(source.next())));
         assertEquals("", text(value(source.next())));
         assertEquals("b", text(value(source.next())));
@@ -221,8 +223,8 @@ class RecordFormatsTest {
 
     @Test
     void anInvalidLineIsReportedWithItsNumber() throws Exception {
-        var source =
-                RecordSource.lines(new ByteArrayInputStream("00\nzz\n".getBytes(UTF_8)), parser("hex", null, null));
+        var source = RecordSource.lines(
+                InputLines.open(new ByteArrayInputStream("00\nzz\n".getBytes(UTF_8))), parser("hex", null, null));
         source.next();
         var failure = assertThrows(CommandException.class, source::next);
         assertTrue(String.valueOf(failure.getMessage()).startsWith("line 2: "), failure.getMessage());

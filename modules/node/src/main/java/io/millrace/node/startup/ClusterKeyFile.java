@@ -1,6 +1,7 @@
 package io.millrace.node.startup;
 
 import io.millrace.certificate.SecretFile;
+import io.millrace.model.UserText;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ public record ClusterKeyFile(ClusterKey key, boolean isFirstNode, int nodeId) {
     public static Optional<ClusterKeyFile> read(Path dataDir) throws IOException {
         var file = dataDir.resolve(FILE_NAME);
         if (!Files.exists(file) || Files.size(file) == 0) return Optional.empty();
-        var lines = Files.readAllLines(file);
+        var lines = UserText.decode(Files.readAllBytes(file)).lines().toList();
         try {
             var matcher = MEMBER_LINE.matcher(lines.size() == 2 ? lines.get(1) : "");
             if (!matcher.matches()) throw new IllegalArgumentException("is malformed: expected a key and a node id");

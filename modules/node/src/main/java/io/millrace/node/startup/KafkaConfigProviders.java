@@ -1,13 +1,13 @@
 package io.millrace.node.startup;
 
+import io.millrace.client.provider.TextDirectoryProvider;
+import io.millrace.client.provider.TextFileProvider;
 import io.millrace.config.ConfigProviders;
 import java.io.IOException;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.provider.ConfigProvider;
-import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
 import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
-import org.apache.kafka.common.config.provider.FileConfigProvider;
 
 /// The config providers that come with Kafka: for environment variables, property files, and directories with a
 /// file for each value. They have Kafka's parameters, `allowlist.pattern` and `allowed.paths`.
@@ -30,8 +30,8 @@ public final class KafkaConfigProviders implements ConfigProviders {
     private static ConfigProvider create(String className) {
         return switch (className.substring(className.lastIndexOf('.') + 1)) {
             case "EnvVarConfigProvider" -> new EnvVarConfigProvider();
-            case "FileConfigProvider" -> new FileConfigProvider();
-            case "DirectoryConfigProvider" -> new DirectoryConfigProvider();
+            case "FileConfigProvider" -> new TextFileProvider();
+            case "DirectoryConfigProvider" -> new TextDirectoryProvider();
             default ->
                 throw new IllegalArgumentException(
                         "%s is not available; use EnvVarConfigProvider, FileConfigProvider or DirectoryConfigProvider"

@@ -1,6 +1,6 @@
 package io.millrace.node.startup;
 
-import io.millrace.config.PropertyFileText;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -9,6 +9,8 @@ import java.nio.file.Path;
 
 /// Reads the settings files that `--config` names.
 public final class SettingsFile {
+
+    private static final int MAX_BYTES = 1 << 20;
 
     private SettingsFile() {}
 
@@ -19,14 +21,20 @@ public final class SettingsFile {
         var subject = "--config: " + file.toAbsolutePath().normalize();
         try {
             if (Files.isDirectory(file)) throw StartupException.usage(subject + " is a directory, not a file");
-            if (Files.size(file) > PropertyFileText.MAX_BYTES) {
+            if (Files.size(file) > MAX_BYTES) {
                 throw StartupException.usage(subject + " is larger than 1 MiB; it does not seem to be a settings file");
             }
-            return PropertyFileText.decode(Files.readAllBytes(file))
-                    .orElseThrow(() ->
-                            StartupException.usage(subject + " is not text; it does not seem to be a settings file"));
+            return decode(Files.readAllBytes(file), subject);
         } catch (IOException e) {
             throw StartupException.usage(subject + " " + reason(e), e);
+        }
+    }
+
+    private static String decode(byte[] bytes, String subject) throws StartupException {
+        try {
+            return UserText.decode(bytes);
+        } catch (IOException e) {
+            throw StartupException.usage(subject + " is not text; it does not seem to be a settings file", e);
         }
     }
 

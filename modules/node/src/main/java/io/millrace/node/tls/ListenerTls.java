@@ -1,16 +1,21 @@
 package io.millrace.node.tls;
 
+import io.millrace.certificate.PemSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.TlsSettings;
+import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import io.millrace.net.TlsEngineFactory;
 import io.millrace.node.startup.StartupException;
+import io.millrace.node.startup.SystemClock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,14 +29,15 @@ import org.apache.kafka.common.network.ConnectionMode;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.ssl.SslFactory;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The certificate, the trusted certificates and the other TLS settings of one listener. Kafka's own classes read
-/// them, so they mean the same.
+/// them, so they mean the same; [PemSettings] prepares PEM for them.
 ///
 /// They are renewed while the node runs: after a change of the settings or of the files, new connections use the
-/// new ones. If these are invalid, the old ones stay in use.
+/// new ones. If clients could not connect with these, the old ones stay in use.
 public final class ListenerTls implements TlsEngineFactory {
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
@@ -60,16 +66,17 @@ public final class ListenerTls implements TlsEngineFactory {
                 return e.toString();
             }
         }
-
-        Map<String, Object> parse() {
-            return BrokerSecurityConfigs.CONFIG_DEF.parse(texts);
-        }
     }
 
     private final String listener;
 
-    /// The source that was tried last, valid or not. Guarded by this object.
+    private final Clock clock;
+
+    /// The source that was tried last, valid or not. This and the next field are guarded by this object.
     private Source lastSource;
+
+    /// What that source contains, if it is not in use because its certificate is not valid at this time.
+    private @Nullable Loaded postponed;
 
     /// Read by the event loops, replaced by [#renew].
     private volatile Loaded loaded;
@@ -77,19 +84,32 @@ public final class ListenerTls implements TlsEngineFactory {
     /// What the settings and the files contain.
     ///
     /// @param principals makes the name of a user out of the name in a certificate
-    private record Loaded(SslFactory engines, SslPrincipalMapper principals) {}
+    /// @param settings   as Kafka's classes have got them
+    private record Loaded(
+            SslFactory engines, SslPrincipalMapper principals, Map<String, Object> settings, ServerKeys keys) {}
 
-    private ListenerTls(String listener, Source source, Loaded loaded) {
+    private ListenerTls(String listener, Clock clock, Source source, Loaded loaded) {
         this.listener = listener;
+        this.clock = clock;
         this.lastSource = source;
         this.loaded = loaded;
     }
 
-    /// @throws StartupException when the settings or the files are invalid
+    /// @throws StartupException when the settings or the files are invalid, or the certificate is not valid now
     public static ListenerTls load(String listener, ConfigValues values) throws StartupException {
+        return load(listener, values, new SystemClock());
+    }
+
+    static ListenerTls load(String listener, ConfigValues values, Clock clock) throws StartupException {
         var source = Source.read(values, listener);
         try {
-            return new ListenerTls(listener, source, loadSource(source));
+            var loaded = loadSource(source);
+            var problem = loaded.keys.periodProblem(Instant.ofEpochMilli(clock.wallMs()));
+            if (problem.isPresent())
+                throw StartupException.usage(
+                        "listener %s: %s, so clients would refuse it; replace it, or correct the clock"
+                                .formatted(listener, problem.get()));
+            return new ListenerTls(listener, clock, source, loaded);
         } catch (KafkaException e) {
             throw StartupException.usage("listener %s: %s".formatted(listener, reason(e)), e);
         }
@@ -103,6 +123,11 @@ public final class ListenerTls implements TlsEngineFactory {
     /// As the other method. Any thread.
     SSLEngine createEngine(String remoteHost, int remotePort) {
         return loaded.engines.createSslEngine(remoteHost, remotePort);
+    }
+
+    /// The certificates that new connections get.
+    ServerKeys keys() {
+        return loaded.keys;
     }
 
     /// Whether every client needs a certificate.
@@ -141,47 +166,78 @@ public final class ListenerTls implements TlsEngineFactory {
 
     /// Loads the certificates again if the settings or the files have changed. As in Kafka, the new certificate
     /// must be for the same names, unless a setting allows others.
+    ///
+    /// A certificate that is not valid yet is used as soon as it is.
     synchronized void renew(ConfigValues values) {
         var source = Source.read(values, listener);
-        if (source.equals(lastSource)) return;
-        lastSource = source;
-        try {
-            loaded = loadChanged(source);
-            LOG.info("listener {}: new connections use the changed certificates", listener);
-        } catch (KafkaException e) {
-            LOG.warn(
-                    "listener {}: the changed certificates cannot be used, the old ones stay: {}", listener, reason(e));
+        if (!source.equals(lastSource)) {
+            lastSource = source;
+            postponed = null;
+            try {
+                postponed = loadChanged(source);
+                periodProblem(postponed).ifPresent(this::logRefusal);
+            } catch (KafkaException e) {
+                logRefusal(reason(e));
+            }
         }
+        if (postponed == null || periodProblem(postponed).isPresent()) return;
+        loaded = postponed;
+        postponed = null;
+        LOG.info("listener {}: new connections use the changed certificates", listener);
+    }
+
+    private void logRefusal(String reason) {
+        LOG.warn("listener {}: the changed certificates cannot be used, the old ones stay: {}", listener, reason);
     }
 
     /// Why new connections could not use these settings; empty if they could. Reads the files.
     Optional<String> findProblem(ConfigValues values) {
+        Optional<String> problem;
         try {
-            loadChanged(Source.read(values, listener));
-            return Optional.empty();
+            problem = periodProblem(loadChanged(Source.read(values, listener)));
         } catch (KafkaException e) {
-            return Optional.of("listener %s: %s".formatted(listener, reason(e)));
+            problem = Optional.of(reason(e));
         }
+        return problem.map(reason -> "listener %s: %s".formatted(listener, reason));
+    }
+
+    /// A certificate that has expired while in use does not stand in the way of other changes.
+    private Optional<String> periodProblem(Loaded changed) {
+        if (changed.keys.equals(loaded.keys)) return Optional.empty();
+        return changed.keys.periodProblem(Instant.ofEpochMilli(clock.wallMs()));
     }
 
     private Loaded loadChanged(Source source) {
         var changed = loadSource(source);
-        loaded.engines.validateReconfiguration(source.parse());
+        loaded.engines.validateReconfiguration(changed.settings);
+        if (loaded.keys.isForServers() && !changed.keys.isForServers())
+            throw new ConfigException("the extended key usage of the certificate does not allow servers to use it");
         return changed;
     }
 
     /// @throws KafkaException when the settings or the files are invalid
     private static Loaded loadSource(Source source) {
         try {
+            var texts = PemSettings.normalize(source.texts());
+            var settings = BrokerSecurityConfigs.CONFIG_DEF.parse(texts);
             var created = new SslFactory(ConnectionMode.SERVER);
-            created.configure(source.parse());
+            created.configure(settings);
             created.createSslEngine("", 0); // finds unknown protocols and cipher suites
-            var rules = source.texts()
-                    .getOrDefault(TlsSettings.PRINCIPAL_RULES.name(), TlsSettings.PRINCIPAL_RULES.defaultValue());
-            return new Loaded(created, SslPrincipalMapper.fromRules(rules));
-        } catch (IllegalArgumentException e) {
+            var rules =
+                    texts.getOrDefault(TlsSettings.PRINCIPAL_RULES.name(), TlsSettings.PRINCIPAL_RULES.defaultValue());
+            var store = created.sslEngineFactory().keystore();
+            var keys = store == null ? ServerKeys.NONE : ServerKeys.of(store, keyPassword(texts));
+            return new Loaded(created, SslPrincipalMapper.fromRules(rules), settings, keys);
+        } catch (IllegalArgumentException | GeneralSecurityException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
         }
+    }
+
+    /// Null for PEM, whose key was compared with its certificate when it was read.
+    private static @Nullable String keyPassword(Map<String, String> texts) {
+        var password =
+                texts.getOrDefault(TlsSettings.KEY_PASSWORD.name(), texts.get(TlsSettings.KEYSTORE_PASSWORD.name()));
+        return password == null ? null : password.trim();
     }
 
     /// The messages of an exception and of its causes: the last one says what is wrong, the first one with what.

@@ -21,7 +21,6 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -117,23 +116,30 @@ public final class OwnCertificate {
     private void renew() throws IOException {
         var now = Instant.ofEpochMilli(clock.wallMs());
         var existing = existing();
-        if (existing.isPresent() && existing.get().getNotAfter().toInstant().isAfter(now.plus(MIN_REMAINING))) return;
+        if (existing.isPresent() && isUsable(existing.get(), now)) return;
         // a listener that is open accepts a new certificate only if it has the same names
-        var subject = existing.map(CertificateSubject::of).orElseGet(this::newSubject);
+        var subject =
+                existing.map(key -> CertificateSubject.of(key.certificate())).orElseGet(this::newSubject);
         SecretFile.write(file, authority.issue(subject, now, VALIDITY).toPem());
         LOG.info("issued the certificate {} for {}", file, String.join(", ", subject.hosts()));
     }
 
-    /// The certificate in the file, if the cluster has issued it and it is for all hosts.
-    private Optional<X509Certificate> existing() throws IOException {
+    /// A certificate is not valid yet if the clock was ahead when it was issued. One of an older release comes with
+    /// a certificate of the authority that browsers may refuse.
+    private static boolean isUsable(CertifiedKey key, Instant now) {
+        return !now.isBefore(key.certificate().getNotBefore().toInstant())
+                && key.certificate().getNotAfter().toInstant().isAfter(now.plus(MIN_REMAINING))
+                && CertificateAuthority.isCurrent(key.chain().getLast());
+    }
+
+    /// The content of the file, if the cluster has issued it and it is for all hosts.
+    private Optional<CertifiedKey> existing() throws IOException {
         if (!Files.exists(file)) return Optional.empty();
         try {
-            var chain = CertifiedKey.parse(Files.readString(file)).chain();
-            var issuerKey = authority.certificate().getPublicKey();
-            return Optional.of(chain.getFirst())
-                    .filter(_ -> chain.getLast().getPublicKey().equals(issuerKey))
-                    .filter(certificate ->
-                            CertificateSubject.of(certificate).hosts().containsAll(hosts));
+            return Optional.of(CertifiedKey.parse(Files.readString(file)))
+                    .filter(key -> authority.hasKeyOf(key.chain().getLast()))
+                    .filter(key ->
+                            CertificateSubject.of(key.certificate()).hosts().containsAll(hosts));
         } catch (IllegalArgumentException e) {
             LOG.warn("{} {}; it is replaced", file, e.getMessage());
             return Optional.empty();

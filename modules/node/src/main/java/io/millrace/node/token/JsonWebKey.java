@@ -1,19 +1,26 @@
 package io.millrace.node.token;
 
-import java.math.BigInteger;
-import java.security.AlgorithmParameters;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.PublicKey;
-import java.security.spec.ECGenParameterSpec;
-import java.security.spec.ECParameterSpec;
-import java.security.spec.ECPoint;
-import java.security.spec.ECPublicKeySpec;
-import java.security.spec.RSAPublicKeySpec;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.OctetKeyPair;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jose.util.JSONObjectUtils;
+import io.millrace.model.UserText;
+import java.io.IOException;
+import java.text.ParseException;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,45 +28,82 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param id        the `kid` of tokens that it signs; empty if it has none
 /// @param algorithm the only algorithm that it may be used for; empty for all that fit the key
-record JsonWebKey(String id, String algorithm, PublicKey key) {
+record JsonWebKey(String id, String algorithm, JWSVerifier verifier) {
 
     private static final Logger LOG = LoggerFactory.getLogger(JsonWebKey.class);
 
-    private static final Map<String, String> CURVES =
-            Map.of("P-256", "secp256r1", "P-384", "secp384r1", "P-521", "secp521r1");
+    private static final List<String> TYPES = List.of("RSA", "EC", "OKP");
+    private static final int MIN_RSA_BITS = 2048;
+
+    /// What a signature is checked with. A mistake in another member, such as `x5c`, must not lock all clients out.
+    private static final List<String> MEMBERS = List.of("kty", "kid", "alg", "n", "e", "crv", "x", "y");
 
     /// Reads the keys for signatures in a JSON Web Key Set. Keys of other kinds are left out.
     ///
-    /// @throws IllegalArgumentException when it is not a key set, or has no such key
-    static List<JsonWebKey> parseSet(byte[] document) {
+    /// @throws IOException when it is not a key set, or has no such key
+    static List<JsonWebKey> parseSet(byte[] document) throws IOException {
         var keys = new ArrayList<JsonWebKey>();
-        for (var item : JsonMembers.parse(document).objects("keys")) {
-            boolean isForSignatures = !item.has("use") || item.text("use").equals("sig");
-            if (!isForSignatures || !List.of("RSA", "EC").contains(item.text("kty"))) continue;
+        for (var item : items(UserText.decode(document))) {
+            boolean isForSignatures = "sig".equals(item.getOrDefault("use", "sig"));
+            if (!isForSignatures || !TYPES.contains(String.valueOf(item.get("kty")))) continue;
             try {
-                keys.add(new JsonWebKey(item.text("kid"), item.text("alg"), publicKey(item)));
-            } catch (GeneralSecurityException | IllegalArgumentException e) {
-                LOG.warn("key '{}' of the identity provider cannot be used", item.text("kid"), e);
+                keys.add(parse(item));
+            } catch (ParseException | JOSEException | IllegalArgumentException e) {
+                LOG.warn("key '{}' of the identity provider cannot be used: {}", item.get("kid"), e.getMessage());
             }
         }
-        if (keys.isEmpty()) throw new IllegalArgumentException("has no key for signatures");
+        if (keys.isEmpty()) throw new IOException("there is no key for signatures");
         return List.copyOf(keys);
     }
 
-    private static PublicKey publicKey(JsonMembers item) throws GeneralSecurityException {
-        if (item.text("kty").equals("RSA"))
-            return KeyFactory.getInstance("RSA")
-                    .generatePublic(new RSAPublicKeySpec(number(item, "n"), number(item, "e")));
-        var curve = CURVES.get(item.text("crv"));
-        if (curve == null) throw new IllegalArgumentException("unknown curve " + item.text("crv"));
-        var parameters = AlgorithmParameters.getInstance("EC");
-        parameters.init(new ECGenParameterSpec(curve));
-        var point = new ECPoint(number(item, "x"), number(item, "y"));
-        return KeyFactory.getInstance("EC")
-                .generatePublic(new ECPublicKeySpec(point, parameters.getParameterSpec(ECParameterSpec.class)));
+    private static List<Map<String, Object>> items(String document) throws IOException {
+        try {
+            var set = JSONObjectUtils.parse(document);
+            var items = set == null ? null : JSONObjectUtils.getJSONObjectArray(set, "keys");
+            if (items == null) throw new IOException("there is no list \"keys\"");
+            return Stream.of(items).filter(Objects::nonNull).toList();
+        } catch (ParseException e) {
+            throw new IOException("this is not a JSON Web Key Set: " + e.getMessage(), e);
+        }
     }
 
-    private static BigInteger number(JsonMembers item, String name) {
-        return new BigInteger(1, Base64.getUrlDecoder().decode(item.text(name)));
+    private static JsonWebKey parse(Map<String, Object> item) throws ParseException, JOSEException {
+        var members = new HashMap<>(item);
+        members.entrySet()
+                .removeIf(member -> !MEMBERS.contains(member.getKey()) || !(member.getValue() instanceof String));
+        var key = JWK.parse(members);
+        return new JsonWebKey(
+                Objects.requireNonNullElse(key.getKeyID(), ""),
+                Objects.toString(key.getAlgorithm(), ""),
+                verifier(key));
+    }
+
+    private static JWSVerifier verifier(JWK key) throws JOSEException {
+        return switch (key) {
+            case RSAKey rsa
+            when rsa.getModulus().decodeToBigInteger().bitLength() < MIN_RSA_BITS ->
+                throw new JOSEException("it has fewer than %d bits".formatted(MIN_RSA_BITS));
+            case RSAKey rsa -> new RSASSAVerifier(rsa);
+            case ECKey ec -> new ECDSAVerifier(ec);
+            case OctetKeyPair edwards -> new EdDsaVerifier(edwards);
+            default -> throw new JOSEException("it is not a public key");
+        };
+    }
+
+    /// Whether the key may be used with this algorithm. Keys decide that, not tokens.
+    boolean fits(JWSAlgorithm wanted) {
+        var supported = verifier.supportedJWSAlgorithms();
+        if (!supported.contains(wanted)) return false;
+        if (algorithm.isEmpty() || algorithm.equals(wanted.getName())) return true;
+        // EdDSA and the name of the curve are two names of one algorithm
+        return verifier instanceof EdDsaVerifier && supported.contains(JWSAlgorithm.parse(algorithm));
+    }
+
+    boolean verifies(JWSAlgorithm used, byte[] content, Base64URL signature) {
+        try {
+            return verifier.verify(new JWSHeader(used), content, signature);
+        } catch (JOSEException _) {
+            return false; // the signature is malformed
+        }
     }
 }

@@ -2,12 +2,18 @@ package io.millrace.node.token;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.nimbusds.jose.JOSEObject;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.util.Base64URL;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import io.millrace.model.Clock;
 import io.millrace.request.login.TokenVerifier;
+import java.text.ParseException;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// Checks JSON Web Tokens (RFC 7519): the signature, and then the issuer, the audience and the time.
 public final class JwtVerifier implements TokenVerifier {
@@ -25,6 +31,9 @@ public final class JwtVerifier implements TokenVerifier {
         }
     }
 
+    /// Three parts in Base64. The library would skip other characters.
+    private static final Pattern SIGNED_TOKEN = Pattern.compile("[\\w=-]+\\.[\\w=-]+\\.[\\w=-]*");
+
     private final Rules rules;
     private final PublishedKeys keys;
     private final Clock clock;
@@ -37,35 +46,44 @@ public final class JwtVerifier implements TokenVerifier {
 
     @Override
     public Result verify(String token) {
-        var parts = token.split("\\.", -1);
-        if (parts.length != 3) return new Result.Invalid("it is not a signed JSON Web Token");
+        if (!SIGNED_TOKEN.matcher(token).matches()) return new Result.Invalid("it is not a signed JSON Web Token");
         try {
-            var base64 = Base64.getUrlDecoder();
-            var problem = findSignatureProblem(
-                    JsonMembers.parse(base64.decode(parts[0])),
-                    (parts[0] + "." + parts[1]).getBytes(US_ASCII),
-                    base64.decode(parts[2]));
-            return problem.isPresent() ? problem.get() : checkClaims(JsonMembers.parse(base64.decode(parts[1])));
-        } catch (IllegalArgumentException e) {
+            var parts = JOSEObject.split(token);
+            var content = token.substring(0, token.lastIndexOf('.')).getBytes(US_ASCII);
+            var problem = findSignatureProblem(members(parts[0]), content, parts[2]);
+            return problem.isPresent() ? problem.get() : checkClaims(members(parts[1]));
+        } catch (ParseException e) {
             return new Result.Invalid("a part of it is malformed: " + e.getMessage());
         }
     }
 
-    private Optional<Result> findSignatureProblem(JsonMembers header, byte[] content, byte[] signature) {
-        var algorithm = SignatureAlgorithm.find(header.text("alg"));
-        if (algorithm.isEmpty()) return invalid("its algorithm is '%s'".formatted(header.text("alg")));
-        if (header.has("crit")) return invalid("it has extensions that must be understood");
-        var id = header.text("kid");
+    /// The header and the claims are read as plain objects. The library's types would refuse a token for the type of
+    /// a member that does not matter here, such as a number as `jti`.
+    private static Map<String, Object> members(Base64URL part) throws ParseException {
+        var members = JSONObjectUtils.parse(part.decodeToString());
+        if (members == null) throw new ParseException("it is not a JSON object", 0);
+        return members;
+    }
+
+    /// Empty if the member is missing, or no text.
+    private static String text(Map<String, Object> members, String name) {
+        return members.get(name) instanceof String text ? text : "";
+    }
+
+    private Optional<Result> findSignatureProblem(Map<String, Object> header, byte[] content, Base64URL signature) {
+        var algorithm = JWSAlgorithm.parse(text(header, "alg"));
+        // neither a token without a signature, nor one whose signature needs a shared secret
+        if (!JWSAlgorithm.Family.SIGNATURE.contains(algorithm))
+            return invalid("its algorithm is '%s'".formatted(algorithm));
+        if (header.containsKey("crit")) return invalid("it has extensions that must be understood");
+        var id = text(header, "kid");
         boolean areKeysRecent = keys.areRecent(); // before they are looked at: newer ones may replace them
         var candidates = keys.current().stream()
-                .filter(key -> id.isEmpty() || key.id().equals(id))
-                .filter(key -> key.algorithm().isEmpty() || key.algorithm().equals(header.text("alg")))
-                .filter(key -> algorithm.get().fits(key.key()))
+                .filter(key -> (id.isEmpty() || key.id().equals(id)) && key.fits(algorithm))
                 .toList();
-        if (candidates.stream().anyMatch(key -> algorithm.get().verifies(key.key(), content, signature)))
-            return Optional.empty();
+        if (candidates.stream().anyMatch(key -> key.verifies(algorithm, content, signature))) return Optional.empty();
         var reason = candidates.isEmpty()
-                ? "the identity provider has no key '%s' for %s".formatted(id, algorithm.get())
+                ? "the identity provider has no key '%s' for %s".formatted(id, algorithm)
                 : "its signature is wrong";
         boolean isKeyKnown = !candidates.isEmpty() && !id.isEmpty();
         if (!isKeyKnown) keys.requestRefresh();
@@ -76,21 +94,31 @@ public final class JwtVerifier implements TokenVerifier {
         return Optional.of(new Result.Invalid(reason));
     }
 
-    private Result checkClaims(JsonMembers claims) {
-        if (!claims.text("iss").equals(rules.issuer()))
-            return new Result.Invalid("its issuer is '%s'".formatted(claims.text("iss")));
-        if (claims.texts("aud").stream().noneMatch(rules.audiences()::contains))
-            return new Result.Invalid("its audience is " + claims.texts("aud"));
-        var expiry = claims.number("exp");
-        if (expiry == null) return new Result.Invalid("it does not expire");
+    private Result checkClaims(Map<String, Object> claims) {
+        if (!text(claims, "iss").equals(rules.issuer()))
+            return new Result.Invalid("its issuer is '%s'".formatted(text(claims, "iss")));
+        var audiences = audiences(claims);
+        if (audiences.stream().noneMatch(rules.audiences()::contains))
+            return new Result.Invalid("its audience is " + audiences);
+        if (!(claims.get("exp") instanceof Number end)) return new Result.Invalid("it does not expire");
+        double expiry = end.doubleValue();
         double nowSeconds = clock.wallMs() / 1000.0;
         double skewSeconds = rules.clockSkew().toSeconds();
         if (nowSeconds >= expiry + skewSeconds) return new Result.Invalid("it has expired");
-        var start = claims.number("nbf");
-        if (start != null && nowSeconds < start - skewSeconds) return new Result.Invalid("it is not valid yet");
-        var user = claims.text(rules.userClaim());
+        if (claims.get("nbf") instanceof Number start && nowSeconds < start.doubleValue() - skewSeconds)
+            return new Result.Invalid("it is not valid yet");
+        var user = text(claims, rules.userClaim());
         if (user.isBlank()) return new Result.Invalid("it has no claim '%s'".formatted(rules.userClaim()));
         long remainingMs = Math.max(1, (long) ((expiry + skewSeconds - nowSeconds) * 1000));
         return new Result.Valid(user, Duration.ofMillis(remainingMs));
+    }
+
+    /// The claim is one text, or a list.
+    private static List<String> audiences(Map<String, Object> claims) {
+        if (!(claims.get("aud") instanceof List<?> list)) return List.of(text(claims, "aud"));
+        return list.stream()
+                .filter(String.class::isInstance)
+                .map(String.class::cast)
+                .toList();
     }
 }

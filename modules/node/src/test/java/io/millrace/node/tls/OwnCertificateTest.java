@@ -92,6 +92,11 @@ class OwnCertificateTest {
     }
 
     @Test
+    void oneThatWasIssuedWhileTheClockWasAheadIsReplaced() throws Exception {
+        assertNotEquals(issue(key, "10.0.0.1", 400), issue(key, "10.0.0.1", 0));
+    }
+
+    @Test
     void aDamagedFileIsReplaced() throws Exception {
         Files.writeString(OwnCertificate.file(dir), "damaged");
         assertEquals(2, CertifiedKey.parse(issue(key, "10.0.0.1", 0)).chain().size());

@@ -2,6 +2,7 @@ package io.millrace.node.token;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Clock;
 import io.millrace.request.login.TokenVerifier.Result;
@@ -15,6 +16,8 @@ import java.security.Signature;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
@@ -49,6 +52,8 @@ class JwtVerifierTest {
 
     private static KeyPair rsa;
     private static KeyPair ec;
+    private static KeyPair ed25519;
+    private static KeyPair ed448;
     private static JwtVerifier.Rules rules;
     private static JwtVerifier verifier;
 
@@ -60,18 +65,25 @@ class JwtVerifierTest {
         var ecGenerator = KeyPairGenerator.getInstance("EC");
         ecGenerator.initialize(new ECGenParameterSpec("secp256r1"));
         ec = ecGenerator.generateKeyPair();
+        ed25519 = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        ed448 = KeyPairGenerator.getInstance("Ed448").generateKeyPair();
         var rsaKey = (RSAPublicKey) rsa.getPublic();
         var ecPoint = ((ECPublicKey) ec.getPublic()).getW();
         var file = Files.writeString(dir.resolve("keys.json"), """
                 {"keys":[
                   {"kty":"oct","kid":"shared","k":"c2VjcmV0"},
                   {"kty":"RSA","kid":"rsa","alg":"RS256","use":"sig","n":"%s","e":"%s"},
-                  {"kty":"EC","kid":"ec","crv":"P-256","x":"%s","y":"%s"}]}
+                  {"kty":"EC","kid":"ec","crv":"P-256","x":"%s","y":"%s"},
+                  {"kty":"RSA","kid":"any","n":"%1$s","e":"%2$s"},
+                  {"kty":"OKP","kid":"ed25519","alg":"EdDSA","crv":"Ed25519","x":"%s"},
+                  {"kty":"OKP","kid":"ed448","crv":"Ed448","x":"%s"}]}
                 """.formatted(
                         encode(rsaKey.getModulus()),
                         encode(rsaKey.getPublicExponent()),
                         encode(ecPoint.getAffineX()),
-                        encode(ecPoint.getAffineY())));
+                        encode(ecPoint.getAffineY()),
+                        encode(ed25519, 32),
+                        encode(ed448, 57)));
         var keys = new PublishedKeys(file.toUri().toString(), Duration.ofHours(1));
         keys.refresh(new SavedKeys(dir.resolve("saved")));
         rules = new JwtVerifier.Rules(
@@ -82,6 +94,12 @@ class JwtVerifierTest {
     private static String encode(BigInteger number) {
         byte[] bytes = number.toByteArray();
         return encode(bytes[0] == 0 ? Arrays.copyOfRange(bytes, 1, bytes.length) : bytes);
+    }
+
+    /// A public key of EdDSA is the end of its encoding.
+    private static String encode(KeyPair pair, int length) {
+        var encoded = pair.getPublic().getEncoded();
+        return encode(Arrays.copyOfRange(encoded, encoded.length - length, encoded.length));
     }
 
     private static String encode(byte[] bytes) {
@@ -123,6 +141,40 @@ class JwtVerifierTest {
         assertEquals(reason, reason(token(header, CLAIMS)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"PS256, any", "PS384, any", "PS512, any", "EdDSA, ed25519", "Ed25519, ed25519", "EdDSA, ed448"})
+    void tokensMayBeSignedWithPssAndEdDsa(String algorithm, String id) throws Exception {
+        boolean isRsa = id.equals("any");
+        var signature = Signature.getInstance(isRsa ? "RSASSA-PSS" : "EdDSA");
+        if (isRsa) {
+            int bits = Integer.parseInt(algorithm.substring(2));
+            var hash = "SHA-" + bits;
+            signature.setParameter(new PSSParameterSpec(hash, "MGF1", new MGF1ParameterSpec(hash), bits / 8, 1));
+        }
+        signature.initSign((isRsa ? rsa : id.equals("ed448") ? ed448 : ed25519).getPrivate());
+        var header = encode(
+                "{\"alg\":\"%s\",\"kid\":\"%s\"}".formatted(algorithm, id).getBytes(UTF_8));
+        var content = header + "." + encode(CLAIMS.getBytes(UTF_8));
+        signature.update(content.getBytes(UTF_8));
+        var signed = "." + encode(signature.sign());
+        assertEquals("accepted", reason(content + signed));
+        var otherClaims = encode(CLAIMS.replace("billing", "admin").getBytes(UTF_8));
+        assertEquals("its signature is wrong", reason(header + "." + otherClaims + signed));
+    }
+
+    @Test
+    void claimsThatAreNotCheckedMayHaveAnyType() throws Exception {
+        var claims = CLAIMS.replace("{", "{\"jti\":7,\"iat\":\"now\",");
+        assertEquals("accepted", reason(token("{\"alg\":\"ES256\",\"x5c\":1}", claims)));
+    }
+
+    /// Another program may take the other one of the two.
+    @Test
+    void aTokenWithAMemberTwiceIsRefused() throws Exception {
+        var reason = reason(token("{\"alg\":\"ES256\"}", CLAIMS.replace("}", ",\"sub\":\"admin\"}")));
+        assertTrue(reason.startsWith("a part of it is malformed"), reason);
+    }
+
     /// The keys may be new, or the identity provider cannot be reached.
     @Test
     void aTokenIsNotRefusedBeforeTheKeysAreRead() throws Exception {
@@ -152,7 +204,7 @@ class JwtVerifierTest {
         var otherClaims = encode(CLAIMS.replace("billing", "admin").getBytes(UTF_8));
         assertEquals("its signature is wrong", reason(parts[0] + "." + otherClaims + "." + parts[2]));
         assertEquals("its signature is wrong", reason(parts[0] + "." + parts[1] + "."));
-        for (var malformed : List.of("", "a.b", "a.b.c.d", "#.#.#", "e30.e30", "W10.e30.e30"))
+        for (var malformed : List.of("", "a.b", "a.b.c.d", "#.#.#", "e30.e30", "W10.e30.e30", "bnVsbA.e30.e30"))
             assertEquals(true, !reason(malformed).equals("accepted"), malformed);
     }
 }

@@ -1,9 +1,11 @@
 package io.millrace.node.token;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +49,22 @@ class PublishedKeysTest {
         var after = start(source);
         assertEquals(List.of("1"), after.current().stream().map(JsonWebKey::id).toList());
         assertFalse(after.areRecent());
+    }
+
+    @Test
+    void aFileMayBeSavedAsWindowsDoes() throws IOException {
+        Files.writeString(source, UserText.MARK + Files.readString(source).replace("\n", "\r\n"), UTF_16LE);
+        assertEquals(1, start(source).current().size());
+    }
+
+    @Test
+    void neitherAnotherKeyNorAnUnusedMemberSpoilsAKey() throws IOException {
+        var others =
+                "{\"kty\":\"RSA\",\"n\":\"AQAB\",\"e\":\"AQAB\"},{\"kty\":\"EC\"},{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\"AA\"},";
+        Files.writeString(source, Files.readString(source).replace("[{", "[" + others + "{\"x5c\":[\"broken\"],"));
+        assertEquals(
+                List.of("1"),
+                start(source).current().stream().map(JsonWebKey::id).toList());
     }
 
     @Test
