@@ -36,6 +36,7 @@
     <module>modules/node</module>
     <module>modules/cli</module>
     <module>testing/sim</module>
+    <module>testing/fuzz</module>
     <module>dist</module>
     <module>testing/acceptance</module>
     <module>testing/system-tests/faults</module>
