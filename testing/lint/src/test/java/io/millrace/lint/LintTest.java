@@ -4,18 +4,25 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.errorprone.scanner.BuiltInCheckerSuppliers;
 import com.sun.source.util.JavacTask;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs Error Prone and NullAway on the sources and tests of all modules, in one run of javac. A warning is a failure.
 class LintTest {
+
+    /// The checks for libraries that no module uses. They cannot find anything, and each looks at every call.
+    private static final Pattern FOR_OTHER_LIBRARIES = Pattern.compile(
+            "bugpatterns\\.(android|flogger|inject)\\.|Joda|Mock|Truth|Proto(?!col)|ASTHelpers|Guava|FutureTransform");
 
     private static final List<String> OPTIONS = List.of(
             "-proc:none",
@@ -29,7 +36,17 @@ class LintTest {
             "--should-stop=ifError=FLOW",
             "-XDaddTypeAnnotationsToSymbol=true",
             "-Xplugin:ErrorProne -Xep:MissingSummary:OFF -Xep:NullAway:WARN"
-                    + " -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true");
+                    + " -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true"
+                    + withoutChecksForOtherLibraries());
+
+    private static String withoutChecksForOtherLibraries() {
+        return BuiltInCheckerSuppliers.defaultChecks().getAllChecks().values().stream()
+                .filter(check -> FOR_OTHER_LIBRARIES
+                        .matcher(check.checkerClass().getName())
+                        .find())
+                .map(check -> " -Xep:" + check.canonicalName() + ":OFF")
+                .collect(Collectors.joining());
+    }
 
     @Test
     void allModulesAreFreeOfWarnings() throws IOException {
