@@ -72,7 +72,7 @@ class ExamplesScenario {
 
     private static ChildProcess start(BrokerProcess broker, String example, String... arguments) {
         var source = HOME.resolve("examples").resolve(example + ".java");
-        return new SourceProgram(source, HOME.resolve("lib"))
+        return SourceProgram.example(source, HOME.resolve("lib"))
                 .start(List.of(arguments), Map.of("MILLRACE_BOOTSTRAP", broker.bootstrap()));
     }
 

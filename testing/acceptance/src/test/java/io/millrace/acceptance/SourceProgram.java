@@ -6,18 +6,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Runs a Java program of one source file, with a class path of its own. It is compiled for its first start.
+/// Runs a Java program of one source file, with a class path of its own.
 ///
 /// @param source the only source file of the program
 /// @param jars   directory of its libraries
-record SourceProgram(Path source, Path jars) {
+/// @param isCompiledOnce whether it is compiled for its first start; if not, it runs as `java Name.java`
+record SourceProgram(Path source, Path jars, boolean isCompiledOnce) {
 
     /// The directory with the classes of each program that has been compiled.
     private static final Map<SourceProgram, Path> CLASSES = new ConcurrentHashMap<>();
 
     /// A program below `src/test`, whose libraries the build has copied to `target`.
     static SourceProgram of(String source, String jars) {
-        return new SourceProgram(Path.of("src", "test", source).toAbsolutePath(), Programs.jars(jars));
+        return new SourceProgram(Path.of("src", "test", source).toAbsolutePath(), Programs.jars(jars), true);
+    }
+
+    /// A program that starts as its users start it.
+    static SourceProgram example(Path source, Path jars) {
+        return new SourceProgram(source, jars, false);
     }
 
     ChildProcess start(List<String> arguments, Map<String, String> environment) {
@@ -25,8 +31,10 @@ record SourceProgram(Path source, Path jars) {
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED"));
         command.addAll(
                 List.of("--sun-misc-unsafe-memory-access=allow", "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"));
-        command.addAll(
-                List.of("-cp", CLASSES.computeIfAbsent(this, SourceProgram::compile) + ":" + jars + "/*", name()));
+        if (isCompiledOnce)
+            command.addAll(
+                    List.of("-cp", CLASSES.computeIfAbsent(this, SourceProgram::compile) + ":" + jars + "/*", name()));
+        else command.addAll(List.of("-cp", jars + "/*", source.toString()));
         command.addAll(arguments);
         return ChildProcess.start(name(), Path.of("."), command, environment);
     }
