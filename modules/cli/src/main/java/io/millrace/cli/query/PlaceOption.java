@@ -15,8 +15,7 @@ public final class PlaceOption {
 
     /// @param nowMs the current time, from which durations such as `-1h` are subtracted
     public static TopicPosition position(String text, long nowMs) throws CommandException {
-        var hint =
-                text.startsWith("committed") ? "only group reset-offsets counts from committed offsets; " + HINT : HINT;
+        var hint = ResetTarget.isShift(text) ? "only group reset-offsets counts from committed offsets; " + HINT : HINT;
         return TopicPosition.parse(text, nowMs).orElseThrow(() -> invalid(text, hint));
     }
 

@@ -31,6 +31,11 @@ public sealed interface ResetTarget {
         return TopicPosition.parse(text, nowMs).map(ToPosition::new);
     }
 
+    /// Whether the text is meant to count from the committed offsets, even if it is not valid.
+    static boolean isShift(String text) {
+        return text.startsWith("committed");
+    }
+
     /// The time for which the caller of [#plan] has to look up offsets; empty if the target is not a time.
     default Optional<Long> timestampMs() {
         return this instanceof ToPosition(TopicPosition.Since(long timeMs)) ? Optional.of(timeMs) : Optional.empty();

@@ -58,7 +58,7 @@ public final class OffsetReset {
         var committed =
                 isShared ? ShareGroupRequests.offsets(shareGroup.progress()) : coordinator.committed(kafka, Map.of());
         var moves = moves(kafka, wanted, committed.getOrDefault(wanted.topic(), Map.of()));
-        if (moves.isEmpty() && wanted.to().startsWith("committed"))
+        if (moves.isEmpty() && ResetTarget.isShift(wanted.to()))
             throw Problem.invalid(
                     "group %s has no committed offsets to shift in the selected partitions".formatted(group),
                     "name a position, such as \"to\": \"earliest\"");
@@ -153,7 +153,7 @@ public final class OffsetReset {
     /// Partitions end before their open transactions in this API. But `end-100` and `committed+100` must give the
     /// same offsets as in the command line, where open transactions count.
     private static IsolationLevel isolation(String to) {
-        boolean namesOrigin = to.startsWith("end-") || to.startsWith("committed");
+        boolean namesOrigin = to.startsWith("end-") || ResetTarget.isShift(to);
         return namesOrigin ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
     }
 
