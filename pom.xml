@@ -75,6 +75,7 @@
     <tests.tier>quick</tests.tier>
     <excludedGroups>full | nightly</excludedGroups>
     <seeds.percent>4</seeds.percent>
+    <cases.step>5</cases.step>
     <!-- Most test JVMs run for seconds: optimising their code takes longer than it saves. -->
     <tests.jit>-XX:TieredStopAtLevel=1</tests.jit>
     <!-- Huge pages save a quarter of the time on a virtual machine. Only Linux knows the option. -->
@@ -193,7 +194,10 @@
         <configuration>
           <argLine>@{argLine} ${tests.jit} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xmx1g</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <systemPropertyVariables><seeds.percent>${seeds.percent}</seeds.percent></systemPropertyVariables>
+          <systemPropertyVariables>
+            <seeds.percent>${seeds.percent}</seeds.percent>
+            <cases.step>${cases.step}</cases.step>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -225,6 +229,7 @@
         <tests.tier>full</tests.tier>
         <excludedGroups>nightly</excludedGroups>
         <seeds.percent>30</seeds.percent>
+        <cases.step>1</cases.step>
       </properties>
       <modules><module>testing/lint</module></modules>
     </profile>
@@ -235,6 +240,7 @@
         <tests.tier>nightly</tests.tier>
         <excludedGroups></excludedGroups>
         <seeds.percent>300</seeds.percent>
+        <cases.step>1</cases.step>
         <tests.jit></tests.jit>
       </properties>
       <modules><module>testing/lint</module></modules>

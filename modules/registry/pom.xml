@@ -12,7 +12,7 @@
   <artifactId>registry</artifactId>
   <description>The schema registry as a state machine: subjects, compatibility, and decoding by schema.</description>
   <properties>
-    <!-- The tests of limits copy and parse gigabytes of text, which is slow without optimised code. -->
+    <!-- The tests of limits copy and parse very large texts, which is slow without optimised code. -->
     <tests.jit></tests.jit>
   </properties>
   <dependencies>

@@ -3,8 +3,6 @@ package io.millrace.model;
 /// How many seeds a randomised test runs.
 public final class Seeds {
 
-    private static final int QUICK_PERCENT = 4;
-
     private Seeds() {}
 
     /// The tier of tests sets a percentage of the usual number. `-Dsim.seeds=` sets the number itself.
@@ -17,6 +15,6 @@ public final class Seeds {
 
     /// For a test that tries every case, such as a crash at each write: the quick tier tries every fifth case.
     public static int step() {
-        return Integer.getInteger("seeds.percent", 100) <= QUICK_PERCENT ? 5 : 1;
+        return Integer.getInteger("cases.step", 1);
     }
 }
