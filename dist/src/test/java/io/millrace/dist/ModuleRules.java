@@ -200,7 +200,7 @@ final class ModuleRules {
             Map.entry("com/networknt/", Set.of("registry/jsonschema")),
             Map.entry("kotlin/", Set.of("registry/protobuf")),
             Map.entry("com/nimbusds/", Set.of("node/token")),
-            Map.entry("org/bouncycastle/", Set.of("certificate")),
+            Map.entry("org/bouncycastle/", Set.of("certificate/bouncycastle")),
             Map.entry("picocli/", Set.of("cli")),
             Map.entry("org/apache/commons/compress/", Set.of("dist/packaging")),
             Map.entry("org/tinylog/", Set.of("cli")));

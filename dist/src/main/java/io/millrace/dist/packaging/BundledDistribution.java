@@ -12,10 +12,7 @@ import java.util.Set;
 final class BundledDistribution {
 
     /// What a node and the commands use of the JDK, and what operators need to look into a running node.
-    ///
-    /// It has all security providers of the JDK. If one is missing, the JDK looks for it among those on the class
-    /// path, and so loads Bouncy Castle's at every start with TLS.
-    static final List<String> MODULES = List.of(
+    private static final List<String> MODULES = List.of(
             "java.base",
             "java.instrument",
             "java.logging",
@@ -24,18 +21,14 @@ final class BundledDistribution {
             "java.net.http",
             "java.security.jgss",
             "java.security.sasl",
-            "java.smartcardio",
             "java.sql",
             "java.xml",
-            "java.xml.crypto",
-            "jdk.crypto.cryptoki",
             "jdk.httpserver",
             "jdk.jcmd",
             "jdk.jfr",
             "jdk.management",
             "jdk.management.agent",
             "jdk.net",
-            "jdk.security.jgss",
             "jdk.unsupported");
 
     /// What a build or earlier starts leave in a distribution, and no user needs.

@@ -94,7 +94,8 @@ public final class CertificateAuthority {
                 UnsignedCertificate.extension(SUBJECT_KEY_ID, false, Der.octetString(keyId)));
         var unsigned = new UnsignedCertificate(
                 name, name, keys.getPublic(), serialOf(keys.getPublic()), START, NEVER, extensions);
-        var signature = P256.signRepeatably((ECPrivateKey) keys.getPrivate(), unsigned.content());
+        var signature = BouncyCastleLoader.operations()
+                .signRepeatably(((ECPrivateKey) keys.getPrivate()).getS(), unsigned.content());
         return new CertifiedKey(keys.getPrivate(), List.of(unsigned.withSignature(signature)));
     }
 
@@ -208,7 +209,7 @@ public final class CertificateAuthority {
 
     private static KeyPair generateKeys() throws GeneralSecurityException {
         var generator = KeyPairGenerator.getInstance("EC");
-        generator.initialize(new ECGenParameterSpec(P256.NAME));
+        generator.initialize(new ECGenParameterSpec(DerivedKey.CURVE));
         return generator.generateKeyPair();
     }
 

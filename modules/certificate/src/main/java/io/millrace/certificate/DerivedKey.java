@@ -22,6 +22,8 @@ import javax.crypto.spec.SecretKeySpec;
 /// the y coordinate. The pair is the one whose y coordinate is even.
 final class DerivedKey {
 
+    static final String CURVE = "secp256r1";
+
     private final ECParameterSpec curve;
     private final BigInteger number;
 
@@ -30,7 +32,7 @@ final class DerivedKey {
     ///                follows
     DerivedKey(byte[] secret, String purpose) throws GeneralSecurityException {
         var parameters = AlgorithmParameters.getInstance("EC");
-        parameters.init(new ECGenParameterSpec(P256.NAME));
+        parameters.init(new ECGenParameterSpec(CURVE));
         curve = parameters.getParameterSpec(ECParameterSpec.class);
         // 512 bits, so that the remainder is distributed evenly (FIPS 186-5, appendix A.2.1)
         var mac = Mac.getInstance("HmacSHA512");
@@ -42,8 +44,9 @@ final class DerivedKey {
 
     /// Computes the pair. This loads Bouncy Castle.
     KeyPair keyPair() throws GeneralSecurityException {
-        var even = P256.publicPoint(number).getAffineY().testBit(0) ? negative() : number;
-        var publicKey = new ECPublicKeySpec(P256.publicPoint(even), curve);
+        var operations = BouncyCastleLoader.operations();
+        var even = operations.publicPoint(number).getAffineY().testBit(0) ? negative() : number;
+        var publicKey = new ECPublicKeySpec(operations.publicPoint(even), curve);
         return new KeyPair(KeyFactory.getInstance("EC").generatePublic(publicKey), privateKey(even));
     }
 

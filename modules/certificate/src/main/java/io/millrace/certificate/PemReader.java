@@ -1,6 +1,7 @@
 package io.millrace.certificate;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -41,8 +42,8 @@ final class PemReader {
         if (keys.isEmpty()) throw new IllegalArgumentException("has no private key");
         if (keys.size() > 1) throw new IllegalArgumentException("has %d private keys; keep one".formatted(keys.size()));
         var block = keys.getFirst();
-        var encoded = new PKCS8EncodedKeySpec(
-                block.label().equals("PRIVATE KEY") ? block.bytes() : OpenSslKeys.toPkcs8(block, password));
+        var encoded =
+                new PKCS8EncodedKeySpec(block.label().equals("PRIVATE KEY") ? block.bytes() : toPkcs8(block, password));
         var failure = new InvalidKeySpecException("its private key is none of " + String.join(", ", KEY_TYPES));
         // only the encoding says which type it is, and the JDK does not tell
         for (var type : KEY_TYPES) {
@@ -53,6 +54,22 @@ final class PemReader {
             }
         }
         throw failure;
+    }
+
+    private static byte[] toPkcs8(PemBlock block, String password) {
+        boolean isEncrypted = !block.cipher().isEmpty() || block.label().startsWith("ENCRYPTED");
+        if (isEncrypted && password.isEmpty())
+            throw new IllegalArgumentException("has an encrypted private key; set ssl.key.password");
+        try {
+            return BouncyCastleLoader.operations().toPkcs8(block.text(), password);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    isEncrypted
+                            ? "has a private key that ssl.key.password does not decrypt"
+                            : "has a private key that cannot be read (%s); convert it to PKCS #8: openssl pkey -in FILE"
+                                    .formatted(block.label()),
+                    e);
+        }
     }
 
     private static List<X509Certificate> certificates(List<PemBlock> blocks) throws GeneralSecurityException {

@@ -10,7 +10,7 @@
 ///
 /// Read [CertificateAuthority] first, then [CertifiedKey]. `Der` writes the encoding of certificates, and
 /// `DerivedKey` computes the key of an authority from a secret. [PemSettings] and `PemReader` read the keys that
-/// people bring. Only `P256` and `OpenSslKeys` load Bouncy Castle.
+/// people bring. `BouncyCastleLoader` loads that library for the [KeyOperations] that the JDK lacks.
 @NullMarked
 package io.millrace.certificate;
 

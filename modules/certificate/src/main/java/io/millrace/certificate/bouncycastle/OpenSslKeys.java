@@ -1,4 +1,4 @@
-package io.millrace.certificate;
+package io.millrace.certificate.bouncycastle;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -15,28 +15,17 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
 
-/// Converts the forms of private keys that the JDK does not read: PKCS #1, SEC 1, and encrypted keys. The first call
-/// loads Bouncy Castle.
+/// Converts the forms of private keys that the JDK does not read: PKCS #1, SEC 1, and encrypted keys.
 final class OpenSslKeys {
 
     private OpenSslKeys() {}
 
     /// The key as PKCS #8, not encrypted.
-    ///
-    /// @throws IllegalArgumentException as [CertifiedKey#parse] does
-    static byte[] toPkcs8(PemBlock block, String password) {
-        boolean isEncrypted = !block.cipher().isEmpty() || block.label().startsWith("ENCRYPTED");
-        if (isEncrypted && password.isEmpty())
-            throw new IllegalArgumentException("has an encrypted private key; set ssl.key.password");
-        try (var parser = new PEMParser(new StringReader(block.text()))) {
+    static byte[] toPkcs8(String pem, String password) throws IOException {
+        try (var parser = new PEMParser(new StringReader(pem))) {
             return decrypt(parser.readObject(), password).getEncoded();
-        } catch (IOException | PKCSException | RuntimeException e) { // a wrong password gives any bytes to parse
-            throw new IllegalArgumentException(
-                    isEncrypted
-                            ? "has a private key that ssl.key.password does not decrypt"
-                            : "has a private key that cannot be read (%s); convert it to PKCS #8: openssl pkey -in FILE"
-                                    .formatted(block.label()),
-                    e);
+        } catch (PKCSException | RuntimeException e) { // a wrong password gives any bytes to parse
+            throw new IOException("the key cannot be read", e);
         }
     }
 

@@ -1,7 +1,8 @@
-package io.millrace.certificate;
+package io.millrace.certificate.bouncycastle;
 
+import io.millrace.certificate.KeyOperations;
+import java.io.IOException;
 import java.math.BigInteger;
-import java.security.interfaces.ECPrivateKey;
 import java.security.spec.ECPoint;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
@@ -12,31 +13,31 @@ import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 
-/// What the JDK cannot do on the curve P-256, done by Bouncy Castle. The first call loads that library, which a node
-/// avoids when it restarts.
-final class P256 {
+/// The operations on keys, done by Bouncy Castle.
+public final class BouncyCastleKeys implements KeyOperations {
 
-    static final String NAME = "secp256r1";
+    private final ECDomainParameters curve = new ECDomainParameters(CustomNamedCurves.getByName("secp256r1"));
 
-    private static final ECDomainParameters CURVE = new ECDomainParameters(CustomNamedCurves.getByName(NAME));
-
-    private P256() {}
-
-    /// The public key of a private key.
-    static ECPoint publicPoint(BigInteger privateKey) {
+    @Override
+    public ECPoint publicPoint(BigInteger privateKey) {
         var point = new FixedPointCombMultiplier()
-                .multiply(CURVE.getG(), privateKey)
+                .multiply(curve.getG(), privateKey)
                 .normalize();
         return new ECPoint(
                 point.getAffineXCoord().toBigInteger(), point.getAffineYCoord().toBigInteger());
     }
 
-    /// A signature of ECDSA with SHA-256 that is the same each time (RFC 6979), in DER.
-    static byte[] signRepeatably(ECPrivateKey key, byte[] content) {
+    @Override
+    public byte[] signRepeatably(BigInteger privateKey, byte[] content) {
         var signer =
                 new DSADigestSigner(new ECDSASigner(new HMacDSAKCalculator(new SHA256Digest())), new SHA256Digest());
-        signer.init(true, new ECPrivateKeyParameters(key.getS(), CURVE));
+        signer.init(true, new ECPrivateKeyParameters(privateKey, curve));
         signer.update(content, 0, content.length);
         return signer.generateSignature();
+    }
+
+    @Override
+    public byte[] toPkcs8(String pem, String password) throws IOException {
+        return OpenSslKeys.toPkcs8(pem, password);
     }
 }
