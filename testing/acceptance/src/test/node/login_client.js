@@ -27,7 +27,7 @@ function fetchToken() {
 const certificate = readFileSync(`${directory}/client.pem`);
 const WAYS = {
   'SCRAM-SHA-256': { sasl: { mechanism: 'scram-sha-256', username: 'ada', password: 'ada-secret' } },
-  'SCRAM-SHA-512': { sasl: { mechanism: 'scram-sha-512', username: 'bob', password: 'bob-secret' } },
+  'SCRAM-SHA-512': { sasl: { mechanism: 'scram-sha-512', username: 'björn', password: 'björn-secret' } },
   PLAIN: { sasl: { mechanism: 'plain', username: 'alice', password: 'alice-secret' } },
   OAUTHBEARER: { sasl: { mechanism: 'oauthbearer', oauthBearerProvider: fetchToken } },
   certificate: { brokers: [certificates], ssl: { ca, cert: certificate, key: certificate } },

@@ -32,7 +32,7 @@ def password(user):
 
 WAYS = {
     "SCRAM-SHA-256": password("ada"),
-    "SCRAM-SHA-512": password("bob"),
+    "SCRAM-SHA-512": password("björn"),
     "PLAIN": password("alice"),
     "OAUTHBEARER": {"oauth_cb": fetch_token},
     "certificate": {

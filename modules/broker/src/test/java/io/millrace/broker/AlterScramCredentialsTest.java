@@ -90,4 +90,14 @@ class AlterScramCredentialsTest {
                 .toList();
         assertEquals(List.of("eve POLICY_VIOLATION"), refused);
     }
+
+    @Test
+    void aNameWithWhichNobodyCanLogInIsRefused() throws IOException {
+        var names = List.of("a\0b", "j" + Character.toString(0xFFFD) + "rg");
+        var request = new AlterUserScramCredentialsRequestData()
+                .setUpsertions(
+                        names.stream().map(name -> password(name, 8_192, 64)).toList());
+        assertEquals(
+                names.stream().map(name -> name + " UNACCEPTABLE_CREDENTIAL").toList(), alter(request));
+    }
 }

@@ -28,7 +28,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /// | User | Logs in with |
 /// |---|---|
 /// | `ada` | SCRAM-SHA-256 |
-/// | `bob` | SCRAM-SHA-512 |
+/// | `bob`, and `björn` with the same topic | SCRAM-SHA-512 |
 /// | `alice` | PLAIN |
 /// | `orders-app`, `hasty` | tokens of the [IdentityProvider] |
 /// | `billing` | a certificate |
@@ -122,16 +122,20 @@ final class SecureBroker implements AutoCloseable {
             TestTopics.get(admin.createTopics(topics).all());
             TestTopics.get(admin.alterUserScramCredentials(List.of(
                             withPassword("ada", ScramMechanism.SCRAM_SHA_256),
-                            withPassword("bob", ScramMechanism.SCRAM_SHA_512)))
+                            withPassword("bob", ScramMechanism.SCRAM_SHA_512),
+                            withPassword("björn", ScramMechanism.SCRAM_SHA_512)))
                     .all());
             var acls = new ArrayList<AclBinding>();
-            for (var user : USERS) {
-                acls.add(new AclBinding(
-                        new ResourcePattern(ResourceType.TOPIC, user, PatternType.LITERAL),
-                        new AccessControlEntry("User:" + user, "*", AclOperation.ALL, AclPermissionType.ALLOW)));
-            }
+            for (var user : USERS) acls.add(mayUse(user, user));
+            acls.add(mayUse("björn", "bob"));
             TestTopics.get(admin.createAcls(acls).all());
         }
+    }
+
+    private static AclBinding mayUse(String user, String topic) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL),
+                new AccessControlEntry("User:" + user, "*", AclOperation.ALL, AclPermissionType.ALLOW));
     }
 
     private static UserScramCredentialAlteration withPassword(String user, ScramMechanism mechanism) {

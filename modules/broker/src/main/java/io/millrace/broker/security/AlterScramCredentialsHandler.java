@@ -43,6 +43,9 @@ public final class AlterScramCredentialsHandler
     /// Kafka's limit. More iterations would keep the controller and clients busy for long.
     private static final int MAX_ITERATIONS = 16_384;
 
+    /// What Java puts in place of bytes that are not valid in the encoding of its locale.
+    private static final int UNDECODABLE = 0xFFFD;
+
     private final Quorum quorum;
     private final MetadataBarrier barrier;
     private final LastAdministratorCheck lastAdministrator;
@@ -133,6 +136,9 @@ public final class AlterScramCredentialsHandler
     }
 
     private static String refusal(ScramCredentialUpsertion upsertion) {
+        if (upsertion.name().indexOf('\0') >= 0) return "Nobody can log in with a name that has the character NUL";
+        if (upsertion.name().indexOf(UNDECODABLE) >= 0)
+            return "The name has bytes that the client could not decode: run it with LC_ALL=C.UTF-8";
         if (upsertion.saltedPassword().length == 0) return "The hash of the password is empty";
         if (upsertion.iterations() > MAX_ITERATIONS) return "Too many iterations";
         return upsertion.iterations() < MIN_ITERATIONS ? "Too few iterations" : "";

@@ -8,37 +8,41 @@ import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Clock;
 import io.millrace.request.login.LoggedInUser.StoredPassword;
 import io.millrace.request.login.LoggedInUser.StoredToken;
+import java.security.InvalidKeyException;
+import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Map;
 import java.util.function.Supplier;
-import javax.security.auth.callback.Callback;
-import javax.security.auth.callback.NameCallback;
 import javax.security.sasl.SaslException;
-import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.security.scram.ScramCredential;
-import org.apache.kafka.common.security.scram.ScramCredentialCallback;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
-import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFirstMessage;
-import org.apache.kafka.common.security.scram.internals.ScramSaslServer;
-import org.apache.kafka.common.security.token.delegation.internals.DelegationTokenCredentialCallback;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFinalMessage;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ServerFinalMessage;
+import org.apache.kafka.common.security.scram.internals.ScramMessages.ServerFirstMessage;
 import org.jspecify.annotations.Nullable;
 
 /// SCRAM (RFC 5802): the client proves that it knows the password of a user in the metadata, without sending it. Or,
 /// if it sends `tokenauth=true`, the secret of a delegation token; then the user name is the id of the token.
 final class ScramExchange implements SaslExchange {
 
+    /// What the client has to answer.
+    ///
+    /// @param messages the first message of each side, as they are signed
+    private record Challenge(ScramCredential credential, String nonce, String messages) {}
+
     private final String mechanism;
     private final Supplier<AccessControlImage> accessControl;
     private final DelegationTokenSecrets tokenSecrets;
     private final Clock clock;
-    private final SaslServer server;
+    private final ScramFormatter formatter;
 
     /// What the client has sent as its name; empty before the first message.
     private String userName = "";
+
+    /// Null before the first message is answered.
+    private @Nullable Challenge challenge;
 
     private @Nullable StoredPassword password;
 
@@ -56,65 +60,62 @@ final class ScramExchange implements SaslExchange {
         this.tokenSecrets = tokenSecrets;
         this.clock = clock;
         try {
-            this.server = new ScramSaslServer(SaslMechanisms.scram(mechanism), Map.of(), this::provide);
+            this.formatter = new ScramFormatter(SaslMechanisms.scram(mechanism));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Java has no algorithm for " + mechanism, e);
         }
     }
 
-    private void provide(Callback... callbacks) {
-        for (var callback : callbacks) {
-            switch (callback) {
-                case NameCallback name -> userName = name.getDefaultName();
-                case DelegationTokenCredentialCallback asked -> provideToken(asked);
-                case ScramCredentialCallback asked -> providePassword(asked);
-                default -> throw new IllegalArgumentException(callback.toString());
-            }
+    @Override
+    public LoginStep respond(byte[] message) {
+        try {
+            return challenge == null
+                    ? begin(ScramFirstMessage.parse(message))
+                    : verify(challenge, new ClientFinalMessage(message));
+        } catch (SaslException e) {
+            return refuseUser(String.valueOf(e.getMessage()));
         }
+    }
+
+    private LoginStep begin(ScramFirstMessage first) {
+        userName = first.userName();
+        return first.isToken() ? beginWithToken(first) : beginWithPassword(first);
+    }
+
+    private LoginStep beginWithPassword(ScramFirstMessage first) {
+        var user = new ScramUser(userName, mechanism);
+        var stored = accessControl.get().scramCredentials().get(user);
+        if (stored == null) return refuseUser("there is no such user with a password for " + mechanism);
+        password = new StoredPassword(user, stored);
+        var base64 = Base64.getDecoder();
+        return challenge(
+                first,
+                new ScramCredential(
+                        base64.decode(stored.salt()),
+                        base64.decode(stored.storedKey()),
+                        base64.decode(stored.serverKey()),
+                        stored.iterations()));
+    }
+
+    private LoginStep beginWithToken(ScramFirstMessage first) {
+        var found = findToken(userName);
+        if (found == null)
+            return refuse(
+                    "with delegation token '%s'".formatted(SaslLogin.excerpt(userName)),
+                    "there is no such token, or it has expired");
+        token = found;
+        return tokenSecrets.hasCredential(found.id(), mechanism)
+                ? challenge(first, tokenSecrets.credential(found.id(), mechanism))
+                : new LoginStep.Compute(() -> challenge(first, tokenSecrets.credential(found.id(), mechanism)));
     }
 
     /// May run on a thread for passwords, so it does not read the metadata.
-    private void provideToken(DelegationTokenCredentialCallback asked) {
-        if (token == null) return; // the exchange fails
-        asked.scramCredential(tokenSecrets.credential(token.id(), mechanism));
-        asked.tokenOwner(ownerName(token));
-    }
-
-    private void providePassword(ScramCredentialCallback asked) {
-        var user = new ScramUser(userName, mechanism);
-        var stored = accessControl.get().scramCredentials().get(user);
-        if (stored == null) return; // the exchange fails
-        password = new StoredPassword(user, stored);
-        var base64 = Base64.getDecoder();
-        asked.scramCredential(new ScramCredential(
-                base64.decode(stored.salt()),
-                base64.decode(stored.storedKey()),
-                base64.decode(stored.serverKey()),
-                stored.iterations()));
-    }
-
-    @Override
-    public LoginStep respond(byte[] message) {
-        var tokenId = userName.isEmpty() ? tokenId(message) : null;
-        if (tokenId != null) {
-            token = findToken(tokenId);
-            if (token == null)
-                return refuse(
-                        "with delegation token '%s'".formatted(SaslLogin.excerpt(tokenId)),
-                        "there is no such token, or it has expired");
-        }
-        boolean isSlow = token != null && !tokenSecrets.hasCredential(token.id(), mechanism);
-        return isSlow ? new LoginStep.Compute(() -> evaluate(message)) : evaluate(message);
-    }
-
-    /// The token that the first message of a client names; null if it logs in with a password.
-    private static @Nullable String tokenId(byte[] message) {
-        try {
-            var first = new ClientFirstMessage(message);
-            return first.extensions().tokenAuthenticated() ? ScramFormatter.username(first.saslName()) : null;
-        } catch (SaslException | IllegalArgumentException _) {
-            return null; // the server finds the same error in the message, and reports it
-        }
+    private LoginStep challenge(ScramFirstMessage first, ScramCredential credential) {
+        var own = new ServerFirstMessage(
+                first.nonce(), formatter.secureRandomString(), credential.salt(), credential.iterations());
+        var text = new String(own.toBytes(), UTF_8);
+        challenge = new Challenge(credential, own.nonce(), first.bare() + "," + text);
+        return new LoginStep.Continue(text);
     }
 
     private @Nullable DelegationToken findToken(String id) {
@@ -132,15 +133,26 @@ final class ScramExchange implements SaslExchange {
         }
     }
 
-    private LoginStep evaluate(byte[] message) {
+    private LoginStep verify(Challenge asked, ClientFinalMessage answer) {
+        if (!answer.nonce().equals(asked.nonce()))
+            return refuseUser("the client has changed the nonce; it is known of librdkafka before 2.6.1");
+        var signed = (asked.messages() + "," + answer.clientFinalMessageWithoutProof()).getBytes(UTF_8);
+        var storedKey = asked.credential().storedKey();
         try {
-            var response = new String(server.evaluateResponse(message), UTF_8);
-            return server.isComplete() ? new LoginStep.Accept(user(), response) : new LoginStep.Continue(response);
-        } catch (SaslException | SaslAuthenticationException e) {
-            var cause = String.valueOf(e.getMessage());
-            var hint = cause.contains("nonce") ? "; it is known of librdkafka before 2.6.1" : "";
-            return refuse("of user '%s'".formatted(SaslLogin.excerpt(userName)), cause + hint);
+            var signature = formatter.hmac(storedKey, signed);
+            boolean isCorrect = answer.proof().length == signature.length
+                    && MessageDigest.isEqual(storedKey, formatter.storedKey(signature, answer.proof()));
+            if (!isCorrect) return refuseUser("wrong password");
+            var own = new ServerFinalMessage(
+                    null, formatter.hmac(asked.credential().serverKey(), signed));
+            return new LoginStep.Accept(user(), new String(own.toBytes(), UTF_8));
+        } catch (InvalidKeyException e) {
+            throw new IllegalStateException("the stored keys of " + SaslLogin.excerpt(userName) + " are invalid", e);
         }
+    }
+
+    private LoginStep refuseUser(String cause) {
+        return refuse("of user '%s'".formatted(SaslLogin.excerpt(userName)), cause);
     }
 
     private LoginStep refuse(String login, String cause) {
