@@ -9,7 +9,7 @@ metadata:
   labels: {app.kubernetes.io/name: millrace}
 data:
   millrace.properties: |
-    # Clients log in over TLS. Only commands inside of the pod need no login.
+    # Clients log in over TLS. Only the Kafka clients inside of the pod need no login.
     listeners=SASL_SSL://:9092,PLAINTEXT://127.0.0.1:9094
     sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN
     super.users=User:admin
@@ -17,7 +17,7 @@ data:
     ssl.keystore.type=PEM
     ssl.keystore.location=/var/lib/millrace/data/server.pem
     log.dirs=/var/lib/millrace/data
-    # health checks and metrics; messages need a login here, too
+    # health checks and metrics; everything else needs a login here, also inside of the pod
     http.listen=:9644
     http.insecure.ok=true
 ---

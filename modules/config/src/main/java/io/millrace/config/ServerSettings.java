@@ -79,6 +79,11 @@ public final class ServerSettings {
                     + "is not encrypted.");
 
     /// Not a Kafka setting.
+    public static final ConfigKey<Boolean> HTTP_ANONYMOUS_OK = ConfigKey.ofBoolean("http.anonymous.ok", false)
+            .doc("Whether HTTP clients that can reach a listener without logins need no login, although another "
+                    + "listener asks for one. Behind a proxy on this machine, that is true of every client.");
+
+    /// Not a Kafka setting.
     public static final ConfigKey<String> CLUSTER_LISTEN = ConfigKey.ofString("cluster.listen", "")
             .doc("The address for connections from other nodes: HOST:PORT. If not set, the host of the first"
                     + " listener with the next port, such as 127.0.0.1:9093.");
@@ -322,6 +327,7 @@ public final class ServerSettings {
                             CERTIFICATE_HOSTS,
                             HTTP_LISTEN,
                             HTTP_INSECURE_OK,
+                            HTTP_ANONYMOUS_OK,
                             CLUSTER_LISTEN,
                             CLUSTER_ADVERTISE,
                             NETWORK_THREADS,

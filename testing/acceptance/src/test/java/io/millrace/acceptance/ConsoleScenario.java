@@ -223,8 +223,13 @@ class ConsoleScenario {
                 "authorizer.class.name",
                 "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users",
-                "User:ANONYMOUS");
-        try (var broker = BrokerProcess.start(settings)) {
+                "User:ANONYMOUS",
+                "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,DETOUR:SASL_PLAINTEXT",
+                "http.anonymous.ok",
+                "true");
+        int logins = Ports.free();
+        try (var broker = BrokerProcess.start(settings, new BrokerSetup.Detour(logins, logins))) {
             var api = HttpApi.of(broker);
             api.expect(201, "POST", "topics", "{\"name\": \"orders\"}");
             api.expect(201, "POST", "topics/orders/messages", "{\"key\": \"first\", \"value\": 1}");
@@ -233,7 +238,11 @@ class ConsoleScenario {
             allow(api, "describe", "topic", "orders");
             allow(api, "describe_configs", "topic", "orders");
             open(broker, "");
-            browser.run("return import('/console/api.js').then(api => { api.login('ada', 'first password'); })");
+            browser.clickText("Log in"); // offered, because one of the listeners has logins
+            browser.type("dialog input[name=name]", "ada");
+            browser.type("dialog input[name=password]", "first password");
+            browser.click("dialog button.primary");
+            browser.awaitText("#session", "ada");
             open(broker, "#/topics/orders");
             browser.awaitText(".status", "bin/millrace acl allow ada read topic orders");
             browser.clickText("Grant");

@@ -115,7 +115,7 @@ public final class RestApi implements HttpHandler {
         routes.add("DELETE", "acls", AclRoutes.FIELDS, AclRoutes::delete);
         routes.add("GET", "nodes", none, ClusterRoutes::nodes);
         routes.add("PATCH", "nodes/{node}", none, ClusterChangeRoutes::changeNode);
-        routes.add("GET", "cluster", none, ClusterRoutes::cluster);
+        routes.add("GET", "cluster", none, request -> ClusterRoutes.cluster(request, sessions.hasLogins()));
         routes.add("PATCH", "cluster", none, ClusterChangeRoutes::changeCluster);
         routes.add("GET", "quorum", none, QuorumRoute::describe);
         routes.add("GET", "metrics/history", Set.of("hours"), metrics::history);

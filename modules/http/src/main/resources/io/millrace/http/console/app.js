@@ -92,12 +92,13 @@ function errorsOf(container) {
   };
 }
 
-function askForLogin(reason) {
+/// `closable` if the pages can be used without a login, too.
+function askForLogin(reason, closable = false) {
   if (loginDialog && loginDialog.open) return;
   loginDialog = openDialog({
     title: 'Log in',
     action: 'Log in',
-    closable: false,
+    closable,
     content: [
       reason && h('p', null, reason),
       field('Name', h('input', {name: 'name', autocomplete: 'username', required: true, autofocus: true})),
@@ -118,9 +119,15 @@ function askForLogin(reason) {
   });
 }
 
-function showSession() {
+/// `hasLogins`: whether users log in at this node, although this tab need not.
+function showSession(hasLogins = false) {
   const name = userName();
-  replace(document.getElementById('session'), name && [
+  const session = document.getElementById('session');
+  if (!name) {
+    replace(session, hasLogins && h('button', {type: 'button', click: () => askForLogin('', true)}, 'Log in'));
+    return;
+  }
+  replace(session, [
     h('span', null, name),
     h('button', {type: 'button', click: () => { logout(); location.reload(); }}, 'Log out'),
   ]);
@@ -135,7 +142,8 @@ function watchCluster() {
   const {signal} = cluster;
   const banner = document.getElementById('banner');
   every(10, signal, async () => {
-    const {problems} = await get('cluster', {}, signal);
+    const {problems, has_logins: hasLogins} = await get('cluster', {}, signal);
+    if (hasLogins && !document.querySelector('#session button')) showSession(true);
     replace(banner, (problems || []).map(problem => h('div', {class: 'problem', 'data-kind': problem.kind},
       h('strong', null, problem.detail), h('p', null, command(problem.next), ' ', mendButton(problem.next)))));
   }, error => {

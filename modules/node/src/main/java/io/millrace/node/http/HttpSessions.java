@@ -1,5 +1,6 @@
 package io.millrace.node.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.broker.CertificateFrameHandler;
@@ -8,11 +9,14 @@ import io.millrace.client.KafkaSession;
 import io.millrace.config.SaslSettings;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.security.KafkaSessions;
+import io.millrace.http.rest.security.KafkaSessions.Credentials;
 import io.millrace.model.Clock;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
+import io.millrace.node.listener.AnonymousHttpClients;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +25,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -40,12 +43,12 @@ final class HttpSessions implements KafkaSessions {
     ///
     /// @param logins       the requests of clients that log in
     /// @param anonymous    those of other clients
-    /// @param allowsAnonymous whether clients from an address may stay anonymous
+    /// @param mayBeAnonymous the clients that need no login
     /// @param certificates the principal of a name in a certificate
     record Handlers(
             FrameHandler logins,
             FrameHandler anonymous,
-            Predicate<InetAddress> allowsAnonymous,
+            AnonymousHttpClients mayBeAnonymous,
             Function<String, KafkaPrincipal> certificates) {}
 
     /// @param credentials their HMAC; empty for anonymous clients
@@ -104,6 +107,11 @@ final class HttpSessions implements KafkaSessions {
         return session;
     }
 
+    @Override
+    public boolean hasLogins() {
+        return handlers.mayBeAnonymous().hasLogins();
+    }
+
     /// Closes sessions that nothing uses. A request that waits, or a member of a group, uses its session now and
     /// then.
     private void removeIdle() {
@@ -143,7 +151,7 @@ final class HttpSessions implements KafkaSessions {
     private HttpSession anonymous(Credentials credentials) throws Problem {
         if (!credentials.certificateName().isEmpty())
             return connect(credentials, new CertificateFrameHandler(handlers.anonymous(), handlers.certificates()));
-        if (handlers.allowsAnonymous().test(credentials.address().getAddress()))
+        if (handlers.mayBeAnonymous().includes(credentials.address().getAddress()))
             return connect(credentials, handlers.anonymous());
         throw unauthorized("this cluster needs a login");
     }
@@ -155,9 +163,12 @@ final class HttpSessions implements KafkaSessions {
         return new HttpSession(InProcessConnection.open(handler, loop, client), cluster);
     }
 
+    /// Some clients, such as Python's `requests`, send ISO 8859-1 whatever the challenge asks for.
     private static String decode(String base64) throws Problem {
         try {
-            return new String(Base64.getDecoder().decode(base64), UTF_8);
+            var bytes = Base64.getDecoder().decode(base64);
+            var text = new String(bytes, UTF_8);
+            return Arrays.equals(text.getBytes(UTF_8), bytes) ? text : new String(bytes, ISO_8859_1);
         } catch (IllegalArgumentException _) {
             throw unauthorized("the Authorization header is not valid base64");
         }

@@ -4,6 +4,7 @@ import io.millrace.client.read.NodeFetches;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.SaslSettings;
+import io.millrace.config.ServerSettings;
 import io.millrace.config.TlsSettings;
 import io.millrace.http.rest.RestApi;
 import io.millrace.http.rest.metrics.MetricsSources;
@@ -85,7 +86,7 @@ public final class RestApiStartup {
         var handlers = new HttpSessions.Handlers(
                 broker.saslFrameHandlers().apply(() -> withPasswords(current.get()), checks),
                 broker.frameHandler(),
-                listeners::allowAnonymous,
+                listeners.anonymousHttpClients(config.values().get(ServerSettings.HTTP_ANONYMOUS_OK)),
                 name -> tls.map(settings -> settings.principal(name)).orElse(KafkaPrincipal.ANONYMOUS));
         var channels = new PeerChannelPool((node, loop) -> peers.channel(node, loop, CHANNEL_PURPOSE), loops);
         var cluster = new HttpSession.Cluster(

@@ -20,7 +20,6 @@ import io.millrace.node.tls.OwnCertificate;
 import io.millrace.node.token.SavedKeys;
 import io.millrace.request.login.PasswordChecks;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
@@ -186,13 +185,14 @@ public final class KafkaListeners {
         return tls == null ? broker.frameHandler() : new CertificateFrameHandler(broker.frameHandler(), tls::principal);
     }
 
-    /// Whether a client at this address can use the cluster without proving who it is.
-    public boolean allowAnonymous(InetAddress client) {
-        return listeners.stream()
-                .anyMatch(listener -> listener.logins() == null
-                        && (listener.tls() == null || !listener.tls().requiresCertificate())
-                        && (client.isLoopbackAddress()
-                                || !listener.address().getAddress().isLoopbackAddress()));
+    /// @param isPermitted the value of `http.anonymous.ok`
+    public AnonymousHttpClients anonymousHttpClients(boolean isPermitted) {
+        var open = listeners.stream()
+                .filter(listener -> listener.logins() == null
+                        && (listener.tls() == null || !listener.tls().requiresCertificate()))
+                .map(listener -> listener.address().getAddress())
+                .toList();
+        return new AnonymousHttpClients(open, open.size() < listeners.size(), isPermitted);
     }
 
     public String firstName() {

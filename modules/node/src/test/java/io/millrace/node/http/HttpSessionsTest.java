@@ -20,8 +20,11 @@ import io.millrace.net.Frame;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.NetLimits;
 import io.millrace.net.OutboundFrame;
+import io.millrace.node.listener.AnonymousHttpClients;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -69,7 +72,10 @@ class HttpSessionsTest implements FrameHandler {
     private final EventLoopGroup loops = EventLoopGroup.start(1, clock, NetLimits.defaults(), Metrics.NONE);
     private final HttpSessions sessions = new HttpSessions(
             new HttpSessions.Handlers(
-                    this, this, address -> address.isLoopbackAddress(), name -> new KafkaPrincipal("User", name)),
+                    this,
+                    this,
+                    new AnonymousHttpClients(List.of(InetAddress.getLoopbackAddress()), true, true),
+                    name -> new KafkaPrincipal("User", name)),
             new HttpSession.Cluster(
                     1,
                     "PLAINTEXT",
@@ -216,5 +222,13 @@ class HttpSessionsTest implements FrameHandler {
         assertTrue(closed.await(20, TimeUnit.SECONDS), "the idle session is open");
         assertNotSame(idle, open("10.0.0.1", basic("ada:secret")));
         assertEquals(3, logins.size());
+    }
+
+    @Test
+    void aNameMayBeInUtf8OrInLatin1() throws Exception {
+        open("10.0.0.1", basic("jörg:secret"));
+        var latin1 = "jörg:secret".getBytes(StandardCharsets.ISO_8859_1);
+        open("10.0.0.1", "Basic " + Base64.getEncoder().encodeToString(latin1));
+        assertEquals(List.of("PLAIN |jörg|secret", "PLAIN |jörg|secret"), logins);
     }
 }

@@ -81,7 +81,10 @@ public final class ClusterRoutes {
     }
 
     /// `GET cluster`: counts, and what is wrong.
-    public static RestResponse cluster(RestRequest request) throws Problem, IOException, InterruptedException {
+    ///
+    /// @param hasLogins whether some clients of this node log in
+    public static RestResponse cluster(RestRequest request, boolean hasLogins)
+            throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var cluster = ClusterState.of(kafka);
         var level = kafka.image().level();
@@ -90,6 +93,7 @@ public final class ClusterRoutes {
         return RestResponse.json(200, out -> {
             out.startObject()
                     .field("cluster_id", kafka.image().clusterId())
+                    .field("has_logins", hasLogins)
                     .optionalField("controller", cluster.quorum().flatMap(Quorum::leader))
                     .field("voters", cluster.quorum().map(Quorum::voters).orElse(List.of()))
                     .field("feature_level", level.number())

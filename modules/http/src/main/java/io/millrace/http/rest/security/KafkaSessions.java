@@ -36,4 +36,9 @@ public interface KafkaSessions {
     ///
     /// @throws Problem with status 401 when the client has to log in, or its login is refused
     KafkaSession open(Credentials credentials) throws Problem, InterruptedException;
+
+    /// Whether some clients of this node log in, even if others need not.
+    default boolean hasLogins() {
+        return false;
+    }
 }
