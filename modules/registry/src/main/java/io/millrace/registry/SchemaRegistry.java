@@ -1,6 +1,7 @@
 package io.millrace.registry;
 
 import io.millrace.json.JsonValue;
+import io.millrace.registry.rest.ReferenceRights;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.rest.RegistryAccess.Action;
 import io.millrace.registry.rest.RegistryApi;
@@ -130,14 +131,17 @@ public final class SchemaRegistry {
         return new Invalid("the schema with the id " + id + " does not belong to the subject '" + subject + "'");
     }
 
-    /// The schema with an id, if a client may read any subject that has it.
+    /// The schema with an id, if a client may read any subject that has it, and all that it refers to.
     public ParseResult schemaForReader(int id, RegistryAccess access) {
         var schema = state.versionWithId(id, "");
         var missing = new Invalid("there is no schema with the id " + id);
         if (schema == null) return missing;
         boolean isReadable = state.versionsWithIdOf(schema).stream()
                 .anyMatch(version -> access.allows(Action.READ, version.subject()));
-        return isReadable ? rules.parse(schema) : missing;
+        return isReadable
+                        && ReferenceRights.findForbidden(state, access, schema).isEmpty()
+                ? rules.parse(schema)
+                : missing;
     }
 
     /// Decodes a key or value that begins with a schema id, and checks that it matches the schema.

@@ -2,10 +2,12 @@ package io.millrace.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.rest.RegistryAccess.Action;
 import io.millrace.registry.schema.ParseResult;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,7 +87,12 @@ class RegistryAccessTest {
 
     @Test
     void anAliasDoesNotLeadAroundRights() {
-        client.send("PUT", "/config/mine", "{\"alias\":\"secret\"}");
+        var alias = "{\"alias\":\"secret\"}";
+        assertEquals(40301, client.errorCode("PUT", "/config/mine", alias));
+        var limited = client.access;
+        client.access = RegistryAccess.UNLIMITED;
+        assertEquals(0, client.errorCode("PUT", "/config/mine", alias));
+        client.access = limited;
         assertEquals(40301, client.errorCode("GET", "/subjects/mine/versions/1", ""));
     }
 
@@ -95,5 +102,28 @@ class RegistryAccessTest {
         assertEquals(40301, client.errorCode("POST", "/subjects/mine/versions", schema));
         client.access = RegistryAccess.UNLIMITED;
         assertEquals(0, client.errorCode("POST", "/subjects/mine/versions", schema));
+    }
+
+    @Test
+    void referencesAreResolvedOnlyWhileTheClientMayReadAllOfThem() {
+        client.access = RegistryAccess.UNLIMITED;
+        client.register("inner", "{\"type\":\"enum\",\"name\":\"Inner\",\"symbols\":[\"HIDDEN\"]}");
+        var record = "{\"type\":\"record\",\"name\":\"%s\",\"fields\":[{\"name\":\"a\",\"type\":\"%s\"}]}";
+        var middle = RegistryClient.requestWithReference("AVRO", record.formatted("Middle", "Inner"), "Inner", "inner");
+        var outer =
+                RegistryClient.requestWithReference("AVRO", record.formatted("Outer", "Middle"), "Middle", "middle");
+        assertEquals(0, client.errorCode("POST", "/subjects/middle/versions", middle));
+        int id = RegistryClient.number(client.send("POST", "/subjects/outer/versions", outer), "id");
+        assertTrue(client.get("/schemas/ids/" + id + "?format=resolved").contains("HIDDEN"));
+
+        client.access = (_, subject) -> !subject.equals("inner");
+        assertEquals(0, client.errorCode("GET", "/subjects/outer/versions/1", ""));
+        for (var path : List.of("/subjects/outer/versions/1", "/schemas/ids/" + id, "/schemas/ids/" + id + "/schema"))
+            assertEquals(40301, client.errorCode("GET", path + "?format=resolved", ""), path);
+        assertEquals(40301, client.errorCode("POST", "/subjects/other/versions", outer));
+        assertEquals(
+                40301,
+                client.errorCode("POST", "/compatibility/subjects/outer/versions", RegistryClient.request("\"int\"")));
+        assertInstanceOf(ParseResult.Invalid.class, client.registry.schemaForReader(id, client.access));
     }
 }

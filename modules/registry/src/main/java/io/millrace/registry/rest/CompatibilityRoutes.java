@@ -22,8 +22,8 @@ final class CompatibilityRoutes {
     List<Route> routes() {
         String versions = "compatibility/subjects/{subject}/versions";
         return List.of(
-                Route.ofSchema("POST", versions, this::checkAll),
-                Route.ofSchema("POST", versions + "/{version}", this::checkOne));
+                Route.ofSchema(rules.state(), "POST", versions, this::checkAll),
+                Route.ofSchema(rules.state(), "POST", versions + "/{version}", this::checkOne));
     }
 
     private RegistryReply checkAll(Call call, SchemaRequest request) {
@@ -46,6 +46,11 @@ final class CompatibilityRoutes {
     }
 
     private RegistryReply check(Call call, String subject, SchemaRequest request, List<SchemaVersion> earlier) {
+        // the reasons name the fields of the earlier versions
+        for (var schema : earlier) {
+            var forbidden = ReferenceRights.findForbidden(rules.state(), call.access(), schema);
+            if (forbidden.isPresent()) return RegistryReply.forbidden(RegistryAccess.Action.READ, forbidden.get());
+        }
         boolean isVerbose = call.flag("verbose");
         return switch (rules.compatibility().check(subject, request, call.flag("normalize"), earlier)) {
             case Accepted<List<String>>(var _, var reasons) -> reply(reasons, isVerbose);

@@ -4,8 +4,8 @@ import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValues;
 import io.millrace.registry.rest.RegistryAccess.Action;
 import io.millrace.registry.state.RegistryError;
+import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.SchemaRequest;
-import io.millrace.registry.state.SubjectName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,13 +49,17 @@ record Route(
     }
 
     /// A request with a schema, which may refer only to subjects that the sender may read.
-    static Route ofSchema(String method, String pattern, BiFunction<Call, SchemaRequest, RegistryReply> handler) {
+    static Route ofSchema(
+            RegistryState state,
+            String method,
+            String pattern,
+            BiFunction<Call, SchemaRequest, RegistryReply> handler) {
         return of(method, pattern, SchemaRequest::parse, (call, request) -> {
-            for (var reference : request.content().references()) {
-                String subject = SubjectName.parse(call.subject()).resolve(reference.subject());
-                if (!call.access().allows(Action.READ, subject)) return RegistryReply.forbidden(Action.READ, subject);
-            }
-            return handler.apply(call, request);
+            var subject = SubjectRoutes.subject(call, state);
+            return ReferenceRights.findForbidden(
+                            state, call.access(), subject, request.content().references())
+                    .map(forbidden -> RegistryReply.forbidden(Action.READ, forbidden))
+                    .orElseGet(() -> handler.apply(call, request));
         });
     }
 

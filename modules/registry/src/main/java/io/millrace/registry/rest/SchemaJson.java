@@ -49,8 +49,15 @@ final class SchemaJson {
     }
 
     /// The text of a schema in the format of the parameter `format`; as it is stored if that is empty.
-    static Decision<String> text(RegistryRules rules, SchemaVersion schema, String format) {
+    static Decision<String> text(RegistryRules rules, SchemaVersion schema, Call call) {
+        var format = call.parameter("format");
         if (format.isBlank()) return new Accepted<>(List.of(), schema.content().text());
+        var forbidden = ReferenceRights.findForbidden(rules.state(), call.access(), schema);
+        if (forbidden.isPresent())
+            return new Refused<>(
+                    RegistryError.FORBIDDEN,
+                    "With a format, this needs the right to read the subject '" + forbidden.get()
+                            + "', which it refers to.");
         return switch (rules.parse(schema)) {
             case Invalid(var reason) -> new Refused<>(RegistryError.INVALID_SCHEMA, reason);
             case Parsed(var parsed) -> new Accepted<>(List.of(), parsed.formattedText(format));

@@ -94,7 +94,7 @@ final class SchemaRoutes {
     }
 
     private RegistryReply get(Call call, SchemaVersion schema) {
-        return RegistryReply.of(SchemaJson.text(rules, schema, call.parameter("format")), text -> {
+        return RegistryReply.of(SchemaJson.text(rules, schema, call), text -> {
             var body = new JsonObjectBuilder();
             if (call.parameters().containsKey("subject")) {
                 body.put("subject", schema.subject()).put("version", schema.version());
@@ -114,7 +114,7 @@ final class SchemaRoutes {
     }
 
     private RegistryReply getText(Call call, SchemaVersion schema) {
-        return switch (SchemaJson.text(rules, schema, call.parameter("format"))) {
+        return switch (SchemaJson.text(rules, schema, call)) {
             case Refused<String>(var error, var message) -> RegistryReply.refusal(error, message);
             case Accepted<String>(var _, var text) -> RegistryReply.ofText(text);
         };

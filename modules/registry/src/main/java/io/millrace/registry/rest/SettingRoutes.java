@@ -59,6 +59,10 @@ final class SettingRoutes {
     private RegistryReply putConfig(Call call, RegistryConfig changes) {
         String subject = call.subject();
         if (!SubjectName.parse(subject).isValidForSettings()) return invalidSubject(subject);
+        String alias = changes.alias();
+        String target = alias == null ? null : SubjectName.parse(subject).resolve(alias);
+        if (target != null && !call.access().allows(Action.READ, target))
+            return RegistryReply.forbidden(Action.READ, target);
         return changes.hasValidLevel()
                 ? RegistryReply.of(rules.settings().changeConfig(subject, changes), RegistryConfig::toRequest)
                 : RegistryReply.refusal(

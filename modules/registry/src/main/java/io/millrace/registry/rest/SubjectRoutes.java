@@ -30,11 +30,11 @@ final class SubjectRoutes {
     List<Route> routes() {
         return List.of(
                 Route.of("GET", "subjects", this::list),
-                Route.ofSchema("POST", "subjects/{subject}", this::lookUp),
+                Route.ofSchema(state, "POST", "subjects/{subject}", this::lookUp),
                 Route.of("DELETE", "subjects/{subject}", this::deleteSubject),
                 Route.of("GET", "subjects/{subject}/metadata", this::getLatestWithMetadata),
                 Route.of("GET", "subjects/{subject}/versions", this::listVersions),
-                Route.ofSchema("POST", "subjects/{subject}/versions", this::register)
+                Route.ofSchema(state, "POST", "subjects/{subject}/versions", this::register)
                         .registering(),
                 Route.of("GET", "subjects/{subject}/versions/{version}", this::getVersion),
                 Route.of("DELETE", "subjects/{subject}/versions/{version}", this::deleteVersion),
@@ -80,8 +80,7 @@ final class SubjectRoutes {
     }
 
     private RegistryReply reply(SchemaVersion schema, Call call) {
-        return RegistryReply.of(
-                SchemaJson.text(rules, schema, call.parameter("format")), text -> SchemaJson.ofVersion(schema, text));
+        return RegistryReply.of(SchemaJson.text(rules, schema, call), text -> SchemaJson.ofVersion(schema, text));
     }
 
     /// The latest version whose metadata has all the properties in the parameters `key` and `value`.
@@ -139,7 +138,7 @@ final class SubjectRoutes {
     private RegistryReply getText(Call call) {
         var schema = version(call);
         if (schema == null) return versionNotFound(call);
-        return switch (SchemaJson.text(rules, schema, call.parameter("format"))) {
+        return switch (SchemaJson.text(rules, schema, call)) {
             case Refused<String>(var error, var message) -> RegistryReply.refusal(error, message);
             case Accepted<String>(var _, var text) -> RegistryReply.ofText(text);
         };
