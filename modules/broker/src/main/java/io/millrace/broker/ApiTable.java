@@ -48,10 +48,12 @@ import io.millrace.broker.group.ShareGroupHeartbeatHandler;
 import io.millrace.broker.group.SyncGroupHandler;
 import io.millrace.broker.group.TxnOffsetCommitHandler;
 import io.millrace.broker.produce.ProduceHandler;
+import io.millrace.broker.security.AccessQuestionHandler;
 import io.millrace.broker.security.AclHandlers;
 import io.millrace.broker.security.AlterScramCredentialsHandler;
 import io.millrace.broker.security.DelegationTokenHandlers;
 import io.millrace.broker.security.LastAdministratorCheck;
+import io.millrace.broker.security.RedriveCheckHandler;
 import io.millrace.broker.security.SaslHandlers;
 import io.millrace.broker.security.ScramCredentialsHandler;
 import io.millrace.broker.txn.AddOffsetsToTxnHandler;
@@ -125,13 +127,13 @@ public final class ApiTable {
         accessDecisions = rules == null
                 ? List.of()
                 : context.shards().all().stream()
-                        .map(shard -> new AccessDecisions(
-                                rules, () -> shard.image().accessControl().acls()))
+                        .map(shard -> new AccessDecisions(rules, shard::image))
                         .toList();
         fetchHandler = context.fetchHandler();
         var alterConfigsHandlers = new AlterConfigsHandlers(
                 context.quorum(),
                 new SecuritySettingChanges(context.configs(), context.settingsCheck()),
+                context.configs(),
                 context.loggerLevels(),
                 context.nodeId());
         var barrier = context.metadataBarrier();
@@ -160,7 +162,7 @@ public final class ApiTable {
                         lookup,
                         FileTaskRunner.of(context.shardContext()),
                         context.shardContext().codecs().reader()));
-        register(ApiKeys.METADATA, 0, 13, new MetadataHandler(context.topicCreator()));
+        register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(new MetadataHandler(context.topicCreator()), rules));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));
         register(ApiKeys.OFFSET_FETCH, 1, 10, new OffsetFetchHandler(groups));
         register(ApiKeys.FIND_COORDINATOR, 0, 6, new FindCoordinatorHandler(context.topicCreator()));
@@ -198,7 +200,7 @@ public final class ApiTable {
         register(ApiKeys.END_TXN, 0, 5, new EndTxnHandler(producerIdOnDemand));
         register(ApiKeys.WRITE_TXN_MARKERS, 1, 2, new WriteTxnMarkersHandler(lookup, groups));
         register(ApiKeys.TXN_OFFSET_COMMIT, 0, 6, new TxnOffsetCommitHandler(groups, transactions.coordinatorClient()));
-        register(ApiKeys.DESCRIBE_ACLS, 1, 3, aclHandlers::describe);
+        register(ApiKeys.DESCRIBE_ACLS, 1, 3, new AccessQuestionHandler(aclHandlers::describe, rules));
         register(ApiKeys.CREATE_ACLS, 1, 3, aclHandlers::create);
         register(ApiKeys.DELETE_ACLS, 1, 3, aclHandlers::delete);
         register(

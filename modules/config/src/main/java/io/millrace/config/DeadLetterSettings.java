@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// under Kafka's names.
 public final class DeadLetterSettings {
 
+    /// After the name of a dead-letter topic: the group and the transactional id of its redrives.
+    public static final String REDRIVE_SUFFIX = ".redrive";
+
     private static final String DEFAULT_PREFIX = "dlq.";
     private static final int MAX_TOPIC_LENGTH = 249;
 
@@ -68,11 +71,21 @@ public final class DeadLetterSettings {
     /// Characters that topic names cannot have become `_`. Then a hash of the group's name follows, so that
     /// different groups have different topics.
     public static String defaultTopic(String group, ConfigValues server) {
-        var prefix = server.get(TOPIC_PREFIX);
-        var name = (prefix.isEmpty() ? DEFAULT_PREFIX : prefix) + group;
+        var name = defaultPrefix(server) + group;
         var valid = name.replaceAll("[^a-zA-Z0-9._-]", "_");
         if (valid.equals(name) && name.length() <= MAX_TOPIC_LENGTH) return name;
         var hash = "-" + Integer.toHexString(group.hashCode());
         return valid.substring(0, Math.min(valid.length(), MAX_TOPIC_LENGTH - hash.length())) + hash;
+    }
+
+    /// The group that has this dead-letter topic by default; empty if its name lacks the prefix.
+    public static Optional<String> defaultGroup(String topic, ConfigValues server) {
+        var prefix = defaultPrefix(server);
+        return topic.startsWith(prefix) ? Optional.of(topic.substring(prefix.length())) : Optional.empty();
+    }
+
+    private static String defaultPrefix(ConfigValues server) {
+        var prefix = server.get(TOPIC_PREFIX);
+        return prefix.isEmpty() ? DEFAULT_PREFIX : prefix;
     }
 }

@@ -6,6 +6,7 @@
 /// [io.millrace.metadata.controller.Controller] decides which records follow from a command.
 /// [io.millrace.metadata.balance.BalancePlanner] finds the replicas that should be on other nodes.
 /// [io.millrace.metadata.placement.TargetSelection] chooses the nodes of new replicas.
+/// [io.millrace.metadata.rights.EffectiveRights] says what a client may do, also with copies of records.
 ///
 /// - **Responsible for** the controller's commands, their validation and their effects, and the encoding of
 ///   records.

@@ -8,7 +8,6 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.image.Topic;
-import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.TopicPrefixes;
 import io.millrace.metadata.quota.DiskQuota;
 import io.millrace.metadata.quota.DiskUse;
@@ -110,8 +109,8 @@ final class DiskQuotaMonitor {
     private static boolean isComplete(ClusterImage image, TopicPrefixes prefixes, Map<Integer, NodeLoad> loads) {
         return image.nodes().stream().allMatch(node -> node.isFenced() || loads.containsKey(node.id()))
                 && image.topics().stream()
-                        .filter(topic -> !TopicNameRules.isInternal(topic.name()))
-                        .filter(topic -> !prefixes.of(topic.name()).isEmpty())
+                        .filter(topic -> !DiskQuota.countingPrefixes(image, prefixes, topic)
+                                .isEmpty())
                         .allMatch(topic -> haveLeadersReported(topic, loads));
     }
 

@@ -6,6 +6,7 @@ import io.millrace.metadata.balance.Traffic;
 import io.millrace.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /// Encodes the load of a node for the controller ([io.millrace.rpc.PeerApi#NODE_LOAD]). Later releases may add
@@ -21,12 +22,17 @@ final class NodeLoadCodec {
     /// After those, the requests per second of each partition.
     private static final int REQUESTS_BYTES = 8;
 
+    /// After those, the number of topics with delayed records, and the id and the bytes of each.
+    private static final int DELAYED_BYTES = 24;
+
     private NodeLoadCodec() {}
 
     static ByteBuffer encode(NodeLoad load) {
         var out = ByteBuffer.allocate(HEADER_BYTES
                         + (PARTITION_BYTES + DISK_BYTES + REQUESTS_BYTES)
-                                * load.partitions().size())
+                                * load.partitions().size()
+                        + Integer.BYTES
+                        + DELAYED_BYTES * load.delayedBytes().size())
                 .putLong(load.totalBytes())
                 .putLong(load.freeBytes())
                 .putInt(load.partitions().size());
@@ -40,6 +46,11 @@ final class NodeLoadCodec {
         load.partitions()
                 .values()
                 .forEach(partition -> out.putLong(partition.traffic().requestsPerSecond()));
+        out.putInt(load.delayedBytes().size());
+        load.delayedBytes()
+                .forEach((topic, bytes) -> out.putLong(topic.getMostSignificantBits())
+                        .putLong(topic.getLeastSignificantBits())
+                        .putLong(bytes));
         return out.flip();
     }
 
@@ -50,6 +61,7 @@ final class NodeLoadCodec {
         int count = in.getInt();
         var disks = section(in, count * PARTITION_BYTES);
         var requests = section(in, count * (PARTITION_BYTES + DISK_BYTES));
+        var delayed = delayedBytes(section(in, count * (PARTITION_BYTES + DISK_BYTES + REQUESTS_BYTES)));
         for (int remaining = count; remaining > 0; remaining--) {
             var id = new PartitionId(new Uuid(in.getLong(), in.getLong()), in.getInt());
             boolean isDiskFull = disks.hasRemaining() && disks.get() != 0;
@@ -57,7 +69,14 @@ final class NodeLoadCodec {
             var traffic = new Traffic(in.getLong(), requests.hasRemaining() ? requests.getLong() : 0);
             partitions.put(id, new PartitionLoad(sizeBytes, traffic, isDiskFull));
         }
-        return new NodeLoad(totalBytes, freeBytes, partitions);
+        return new NodeLoad(totalBytes, freeBytes, partitions, delayed);
+    }
+
+    private static Map<Uuid, Long> delayedBytes(ByteBuffer in) {
+        var byTopic = new HashMap<Uuid, Long>();
+        for (int remaining = in.hasRemaining() ? in.getInt() : 0; remaining > 0; remaining--)
+            byTopic.put(new Uuid(in.getLong(), in.getLong()), in.getLong());
+        return byTopic;
     }
 
     /// What follows after `offsetBytes`; empty if the release of the sender is older than this section.

@@ -28,11 +28,15 @@ class NodeLoadCodecTest {
     @Test
     void aLoadIsReadAsItWasWritten() {
         assertEquals(load(true, 5), NodeLoadCodec.decode(NodeLoadCodec.encode(load(true, 5))));
+        var delaying = new NodeLoad(1, 2, load(true, 5).partitions(), Map.of(ORDERS, 77L, new Uuid(8, 8), 3L));
+        assertEquals(delaying, NodeLoadCodec.decode(NodeLoadCodec.encode(delaying)));
     }
 
     @Test
     void olderReleasesReportNothingAboutRequestsOrDisks() {
         var bytes = NodeLoadCodec.encode(load(true, 5));
+        bytes.limit(bytes.limit() - Integer.BYTES);
+        assertEquals(load(true, 5), NodeLoadCodec.decode(bytes.duplicate()), "without delayed records");
         bytes.limit(bytes.limit() - 2 * Long.BYTES);
         assertEquals(load(true, 0), NodeLoadCodec.decode(bytes.duplicate()));
         bytes.limit(bytes.limit() - 2);

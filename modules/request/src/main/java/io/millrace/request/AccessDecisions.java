@@ -1,7 +1,8 @@
 package io.millrace.request;
 
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.rights.EffectiveRights;
 import io.millrace.model.access.AccessRules;
-import io.millrace.model.access.AclSet;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -10,8 +11,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What the clients of one event loop may do, by the ACLs. Decisions are remembered until the ACLs change, so that
-/// many ACLs do not slow down every request. Connections of the same user and address share them.
+/// What the clients of one event loop may do, by their [EffectiveRights]. Decisions are remembered until rights
+/// change, so that many ACLs do not slow down every request. Connections of the same user and address share them.
 public final class AccessDecisions {
 
     /// At the limit all decisions are forgotten. So they take a few MB at most.
@@ -28,13 +29,13 @@ public final class AccessDecisions {
             @Nullable String name) {}
 
     private final AccessRules rules;
-    private final Supplier<AclSet> currentAcls;
+    private final Supplier<ClusterImage> currentImage;
     private final Map<Question, Boolean> decisions = new HashMap<>();
-    private AclSet acls = AclSet.EMPTY;
+    private ClusterImage image = ClusterImage.EMPTY;
 
-    public AccessDecisions(AccessRules rules, Supplier<AclSet> currentAcls) {
+    public AccessDecisions(AccessRules rules, Supplier<ClusterImage> currentImage) {
         this.rules = rules;
-        this.currentAcls = currentAcls;
+        this.currentImage = currentImage;
     }
 
     /// What this client may do, at any time.
@@ -53,13 +54,10 @@ public final class AccessDecisions {
         };
     }
 
-    @SuppressWarnings("ReferenceEquality") // images share the set until an ACL changes
     private boolean isAllowed(Question question) {
-        var current = currentAcls.get();
-        if (current != acls) {
-            acls = current;
-            decisions.clear();
-        }
+        var current = currentImage.get();
+        if (!current.hasSameRights(image)) decisions.clear();
+        image = current;
         var known = decisions.get(question);
         if (known != null) return known;
         boolean isAllowed = decide(question);
@@ -70,8 +68,10 @@ public final class AccessDecisions {
 
     private boolean decide(Question question) {
         return question.name == null
-                ? rules.isAllowedForAny(acls, question.client, question.operation, question.type)
-                : rules.decide(acls, question.client, question.operation, question.type, question.name)
+                ? rules.isAllowedForAny(
+                        image.accessControl().acls(), question.client, question.operation, question.type)
+                : new EffectiveRights(rules, image, question.client)
+                        .decide(question.operation, question.type, question.name)
                         .isAllowed();
     }
 }

@@ -118,8 +118,12 @@ public final class RequestContext {
     ///
     /// @param decisions those of this event loop
     public void limitAccess(AccessDecisions decisions) {
-        access = connectionState()
-                .access(() -> decisions.of(new Client(principal().toString(), hostAddress())));
+        access = connectionState().access(() -> decisions.of(client()));
+    }
+
+    /// Who sends the request, and from where, as ACLs name it.
+    public Client client() {
+        return new Client(principal().toString(), hostAddress());
     }
 
     private String hostAddress() {

@@ -1,5 +1,6 @@
 package io.millrace.acceptance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.CliRun;
 import io.millrace.cli.command.ExitCode;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,6 +52,8 @@ class AccessScenario {
     @TempDir
     private Path directory;
 
+    private final int httpPort = Ports.free();
+
     @Test
     void aUserMayDoWhatAclsAllow() throws Exception {
         var open = "127.0.0.1:" + Ports.free();
@@ -71,9 +75,45 @@ class AccessScenario {
             }
             delayRecords(open, address);
             limitTenant(open, address);
+            var http = new HttpApi(path -> URI.create("http://127.0.0.1:" + httpPort + path), Map.of());
+            localClientsOfHttpLogIn(http);
+            new CopiedRecordsSteps(open, address, http).run();
+            namesAreNotLimitedToAscii(open, address, http);
             broker.terminate();
             broker.awaitExit(Duration.ofSeconds(20));
         }
+    }
+
+    /// They may be those of a proxy, so the listener without logins does not count. Probes and Prometheus need
+    /// none.
+    private static void localClientsOfHttpLogIn(HttpApi anonymous) throws Exception {
+        for (var path : List.of("/api/v1/topics", "/subjects", "/registry/subjects"))
+            assertEquals(401, CopiedRecordsSteps.status(anonymous, path, ""), path);
+        for (var path : List.of("/health/live", "/health/ready", "/metrics", "/"))
+            assertEquals(200, CopiedRecordsSteps.status(anonymous, path, ""), path);
+    }
+
+    /// With the Java client, librdkafka and HTTP; ACLs apply to such a user.
+    private void namesAreNotLimitedToAscii(String open, String address, HttpApi http) throws Exception {
+        var name = "jörg=山,1";
+        var password = "pä,ss=wört";
+        CliRun.at(open, password.getBytes(UTF_8), "user", "create", name).exits(ExitCode.OK);
+        millrace(open, 0, "acl", "allow", name, "read", "topic", "bills");
+        try (var admin = Admin.create(login(address, "SCRAM-SHA-512", name, password))) {
+            assertEquals(Set.of("bills"), admin.listTopics().names().get());
+        }
+        var settings = Files.writeString(directory.resolve("kcat.conf"), """
+                security.protocol=sasl_plaintext
+                sasl.mechanism=PLAIN
+                sasl.username=%s
+                sasl.password=%s
+                """.formatted(name, password));
+        try (var kcat = Kcat.start(address, List.of("-L", "-F", settings.toString()))) {
+            assertTrue(kcat.awaitSuccess().lines().toString().contains("topic \"bills\""));
+        }
+        assertEquals(
+                "bills",
+                http.as(name, password).get("topics").at("/topics/0/name").asText());
     }
 
     /// The right to write is enough to delay records and to cancel them.
@@ -160,14 +200,15 @@ class AccessScenario {
     }
 
     private ChildProcess start(String open, String address) throws Exception {
-        var settings = Files.writeString(
-                directory.resolve("server.properties"), """
+        var settings = Files.writeString(directory.resolve("server.properties"), """
                 listeners=PLAINTEXT://%s,SASL_PLAINTEXT://%s
+                sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512,PLAIN
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-                super.users=User:ANONYMOUS
-                http.listen=off
+                super.users=User:ANONYMOUS;User:root
+                http.listen=127.0.0.1:%d
                 log.dirs=%s
-                """.formatted(open, address, directory.resolve("data")));
+                """.formatted(
+                        open, address, httpPort, directory.resolve("data")));
         var command = List.of(Millrace.launcher().toString(), "start", "--config", settings.toString());
         return ChildProcess.start("millrace start", directory, command, new Millrace().environment());
     }
@@ -186,7 +227,7 @@ class AccessScenario {
         return login(address, "SCRAM-SHA-256", "billing", "secret");
     }
 
-    private static Map<String, Object> login(String address, String mechanism, String user, String password) {
+    static Map<String, Object> login(String address, String mechanism, String user, String password) {
         return new HashMap<>(Map.of(
                 "bootstrap.servers",
                 address,

@@ -57,7 +57,9 @@ record Millrace() implements BrokerKind {
         if (!setup.settings().containsKey("log.dirs"))
             command.addAll(List.of("--data", setup.dataDir().toString()));
         if (setup.detour().isEnabled()) {
-            setup.listeners().forEach((name, value) -> command.addAll(List.of("--set", name + "=" + value)));
+            var listeners = new HashMap<>(setup.listeners());
+            listeners.keySet().removeAll(setup.settings().keySet());
+            listeners.forEach((name, value) -> command.addAll(List.of("--set", name + "=" + value)));
         } else {
             command.addAll(List.of("--listen", setup.bootstrap()));
         }

@@ -15,6 +15,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.EffectiveConfig;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,12 +37,18 @@ public final class AlterConfigsHandlers {
     private final Quorum quorum;
     private final int nodeId;
     private final SecuritySettingChanges securityChanges;
+    private final NamedResourceCheck namedResources;
     private final BrokerLoggers loggers;
 
     public AlterConfigsHandlers(
-            Quorum quorum, SecuritySettingChanges securityChanges, LoggerLevels loggerLevels, int nodeId) {
+            Quorum quorum,
+            SecuritySettingChanges securityChanges,
+            EffectiveConfig configs,
+            LoggerLevels loggerLevels,
+            int nodeId) {
         this.quorum = quorum;
         this.securityChanges = securityChanges;
+        this.namedResources = new NamedResourceCheck(configs);
         this.nodeId = nodeId;
         this.loggers = new BrokerLoggers(loggerLevels, nodeId);
     }
@@ -77,12 +84,14 @@ public final class AlterConfigsHandlers {
                                         unknownOp.get().configOperation(),
                                         unknownOp.get().name())));
             } else {
-                edits.add(new ConfigEdits(
+                var edit = new ConfigEdits(
                         parsed.get(),
                         resource.configs().stream()
                                 .map(config ->
                                         new ConfigEdit(config.name(), op(config).orElseThrow(), config.value()))
-                                .toList()));
+                                .toList());
+                missingRight(context, edit.resource(), newValues(edit))
+                        .ifPresentOrElse(decided::add, () -> edits.add(edit));
             }
         }
         return submitUsable(
@@ -99,6 +108,21 @@ public final class AlterConfigsHandlers {
                                         .setResourceType(outcome.type())
                                         .setResourceName(outcome.name()))
                                 .toList()));
+    }
+
+    private static List<ConfigEntry> newValues(ConfigEdits edits) {
+        return edits.edits().stream()
+                .filter(edit -> edit.op() == Op.SET || edit.op() == Op.APPEND)
+                .map(edit -> new ConfigEntry(edit.name(), edit.value()))
+                .toList();
+    }
+
+    private Optional<Outcome> missingRight(
+            RequestContext context, ConfigResource resource, List<ConfigEntry> settings) {
+        return namedResources
+                .check(context, resource, settings)
+                .map(refusal ->
+                        new Outcome((byte) resource.kind().code(), resource.name(), refusal.code(), refusal.message()));
     }
 
     /// Levels of loggers belong to this process, so the controller has no part in them.
@@ -122,11 +146,13 @@ public final class AlterConfigsHandlers {
             } else if (isAnotherBroker(parsed.get())) {
                 refused.add(wrongBroker(parsed.get()));
             } else {
-                configs.add(new NewConfigs(
+                var change = new NewConfigs(
                         parsed.get(),
                         resource.configs().stream()
                                 .map(config -> new ConfigEntry(config.name(), config.value()))
-                                .toList()));
+                                .toList());
+                missingRight(context, change.resource(), change.settings())
+                        .ifPresentOrElse(refused::add, () -> configs.add(change));
             }
         }
         return submitUsable(

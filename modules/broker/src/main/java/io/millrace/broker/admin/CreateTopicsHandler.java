@@ -10,6 +10,8 @@ import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
 import io.millrace.metadata.controller.TopicCommand.Assignment;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -25,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -44,6 +47,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
     private final AutoTopicCreator topicCreator;
     private final MetadataBarrier barrier;
     private final EffectiveConfig configs;
+    private final NamedResourceCheck namedResources;
 
     public CreateTopicsHandler(
             Quorum quorum, AutoTopicCreator topicCreator, MetadataBarrier barrier, EffectiveConfig configs) {
@@ -51,6 +55,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         this.topicCreator = topicCreator;
         this.barrier = barrier;
         this.configs = configs;
+        this.namedResources = new NamedResourceCheck(configs);
     }
 
     @Override
@@ -60,6 +65,7 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         var newTopics = new ArrayList<NewTopic>();
         for (var topic : request.topics()) {
             var newTopic = newTopic(topic);
+            var missingRight = missingRight(context, newTopic);
             if (duplicates.contains(topic.name())) {
                 results.put(
                         topic.name(), refused(context, topic.name(), Errors.INVALID_REQUEST, "Duplicate topic name."));
@@ -71,16 +77,14 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                                 topic.name(),
                                 Errors.INVALID_REPLICA_ASSIGNMENT,
                                 "A partition is assigned more than once."));
-            } else if (!mayReadSource(context, newTopic)) {
-                var right = context.missingRight(Operation.READ, ResourceType.TOPIC, source(newTopic));
-                results.put(
-                        topic.name(),
-                        refused(context, topic.name(), Errors.TOPIC_AUTHORIZATION_FAILED, right.message()));
+            } else if (missingRight.isPresent()) {
+                var refusal = missingRight.get();
+                results.put(topic.name(), refused(context, topic.name(), refusal.code(), refusal.message()));
             } else if (!request.validateOnly() && !hasQuota(context, newTopic)) {
                 var code = Errors.THROTTLING_QUOTA_EXCEEDED;
                 results.put(topic.name(), refused(context, topic.name(), code, code.message()));
             } else {
-                newTopics.add(newTopic);
+                newTopics.add(withCreator(context, newTopic));
             }
         }
         if (newTopics.isEmpty()) return Promise.completed(response(request, results));
@@ -113,10 +117,22 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
                 });
     }
 
-    /// Whether the client may show the records of the source to others, if the topic is to be a view.
-    private static boolean mayReadSource(RequestContext context, NewTopic topic) {
+    /// A view shows the records of its source to others, so its creator has to be allowed to read them.
+    private Optional<NamedResourceCheck.Refusal> missingRight(RequestContext context, NewTopic topic) {
         var source = source(topic);
-        return source.isEmpty() || context.access().allowsForTopic(Operation.READ, source);
+        if (source.isEmpty() || context.access().allowsForTopic(Operation.READ, source))
+            return namedResources.check(context, ConfigResource.topic(topic.name()), topic.configs());
+        var right = context.missingRight(Operation.READ, ResourceType.TOPIC, source);
+        return Optional.of(new NamedResourceCheck.Refusal(Errors.TOPIC_AUTHORIZATION_FAILED, right.message()));
+    }
+
+    /// A view depends on the rights of its creator. That of an administrator does not, like the ACLs that the
+    /// administrator adds.
+    private static NewTopic withCreator(RequestContext context, NewTopic topic) {
+        boolean isNoted = !source(topic).isEmpty()
+                && context.image().level().includes(ClusterLevel.PROVENANCE)
+                && !context.access().allowsInCluster(Operation.ALTER);
+        return isNoted ? topic.withCreator(context.client()) : topic;
     }
 
     /// The source of a view, as the controller reads it from the same settings; empty for other topics.

@@ -1,8 +1,10 @@
 package io.millrace.broker.admin;
 
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
 import io.millrace.model.retention.HeldRecords;
+import io.millrace.queue.delay.DelayedAppends;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
@@ -11,6 +13,8 @@ import io.millrace.request.DiskUsage;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.BuildInfo;
 import io.millrace.wire.BuildInfoField;
+import io.millrace.wire.CopiesField;
+import io.millrace.wire.CopiesField.Copies;
 import io.millrace.wire.HeldRecordsField;
 import io.millrace.wire.LogDirStatusField;
 import java.nio.file.Path;
@@ -41,8 +45,15 @@ public final class DescribeLogDirsHandler
     /// @param offsetLag how many offsets it lacks if it is a copy that is to replace the partition; -1 if it is
     ///                  not
     /// @param held      the records that a group keeps from being deleted
+    /// @param copies    the records that count for the disk quotas of other topics
     private record PartitionSize(
-            Path logDir, String topic, int partition, long bytes, long offsetLag, Optional<HeldRecords> held) {}
+            Path logDir,
+            String topic,
+            int partition,
+            long bytes,
+            long offsetLag,
+            Optional<HeldRecords> held,
+            List<Copies> copies) {}
 
     private final Shards shards;
     private final Supplier<List<DiskUsage>> logDirs;
@@ -76,16 +87,42 @@ public final class DescribeLogDirsHandler
                         partition.logDir(),
                         partition.metrics().sizeBytes(),
                         -1,
-                        partition.deletions().consumed().held()));
+                        partition.deletions().consumed().held(),
+                        copies(shard.image(), partition)));
         for (var copy : shard.futureReplicas())
             if (isRequested(copy.partition(), requested))
-                sizes.add(size(copy.partition(), copy.logDir(), copy.sizeBytes(), copy.offsetLag(), Optional.empty()));
+                sizes.add(size(
+                        copy.partition(),
+                        copy.logDir(),
+                        copy.sizeBytes(),
+                        copy.offsetLag(),
+                        Optional.empty(),
+                        List.of()));
         return sizes;
     }
 
     private static PartitionSize size(
-            Partition partition, Path logDir, long bytes, long offsetLag, Optional<HeldRecords> held) {
-        return new PartitionSize(logDir, partition.topic(), partition.id().index(), bytes, offsetLag, held);
+            Partition partition,
+            Path logDir,
+            long bytes,
+            long offsetLag,
+            Optional<HeldRecords> held,
+            List<Copies> copies) {
+        return new PartitionSize(logDir, partition.topic(), partition.id().index(), bytes, offsetLag, held, copies);
+    }
+
+    /// Only the leader reports them, so that they count once.
+    private static List<Copies> copies(ClusterImage image, Partition partition) {
+        if (!partition.isLeader()) return List.of();
+        var copies = new ArrayList<Copies>();
+        var sources =
+                image.provenance().deadLetterSources(partition.id().topicId()).chargedTopics();
+        if (!sources.isEmpty())
+            copies.add(new Copies(sources, partition.metrics().sizeBytes()));
+        DelayedAppends.waitingBytes(partition)
+                .forEach((id, bytes) ->
+                        image.topic(id).ifPresent(topic -> copies.add(new Copies(List.of(topic.name()), bytes))));
+        return copies;
     }
 
     /// Otherwise the request is only about the disk: it is answered even if event loops wait for that disk.
@@ -130,6 +167,7 @@ public final class DescribeLogDirsHandler
                     .setOffsetLag(Math.max(0, size.offsetLag()))
                     .setIsFutureKey(size.offsetLag() >= 0);
             size.held().ifPresent(held -> HeldRecordsField.write(held, partition, context.version()));
+            CopiesField.write(size.copies(), partition, context.version());
             topics.computeIfAbsent(size.topic(), name -> new DescribeLogDirsTopic().setName(name))
                     .partitions()
                     .add(partition);

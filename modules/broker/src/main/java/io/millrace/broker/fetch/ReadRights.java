@@ -2,7 +2,7 @@ package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
-import io.millrace.model.access.AclSet;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.access.Operation;
 import io.millrace.replica.ReadResult;
 import io.millrace.request.Access;
@@ -12,20 +12,20 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Which partitions of one fetch the client may read. It is decided when the fetch starts, and again if the
-/// ACLs have changed when it ends, because the client may lose a right while it waits for records.
+/// rights have changed when it ends, because the client may lose a right while it waits for records.
 final class ReadRights {
 
     private final RequestContext context;
 
-    /// The ACLs when the fetch started.
-    private final AclSet acls;
+    /// The metadata when the fetch started.
+    private final ClusterImage image;
 
     private final List<Position> allowed;
     private final List<Position> refused;
 
     ReadRights(RequestContext context, List<Position> positions) {
         this.context = context;
-        this.acls = context.image().accessControl().acls();
+        this.image = context.image();
         if (context.access().equals(Access.UNLIMITED)) {
             allowed = positions;
             refused = List.of();
@@ -42,11 +42,10 @@ final class ReadRights {
     }
 
     /// The outcomes for the response, with an error for each partition that the client may not read.
-    @SuppressWarnings("ReferenceEquality") // images share the set until an ACL changes
     List<Outcome> apply(List<Outcome> outcomes) {
         if (context.access().equals(Access.UNLIMITED)) return outcomes;
         var all = new ArrayList<Outcome>(outcomes.size() + refused.size());
-        boolean isUnchanged = context.image().accessControl().acls() == acls;
+        boolean isUnchanged = context.image().hasSameRights(image);
         for (var outcome : outcomes)
             all.add(isUnchanged || isAllowed(outcome.position()) ? outcome : withdraw(outcome));
         for (var position : refused) all.add(refusal(position));

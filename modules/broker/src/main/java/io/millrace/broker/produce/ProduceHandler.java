@@ -18,10 +18,12 @@ import io.millrace.request.LeaderHints;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
+import io.millrace.wire.MetadataIndexField;
 import io.millrace.wire.OriginalTimestampField;
 import io.millrace.wire.RefusedAfterAppendField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -115,6 +117,10 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
         short acks = request.acks();
         if (acks == 0) context.suppressResponse();
         var batches = batches(context, request);
+        if (lacksMetadata(context, request)) {
+            AppendResult refusal = new Refused(Errors.NOT_LEADER_OR_FOLLOWER, "this node lacks the newest metadata");
+            return Promise.completed(response(context, batches, Collections.nCopies(batches.size(), refusal)));
+        }
         var results = (acks < -1 || acks > 1)
                 ? Promise.completed(refuseAcks(context, batches))
                 : append(
@@ -126,6 +132,11 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
                                 context.version(),
                                 ConnectionState.isNode(context.connection())));
         return results.flatMap(all -> delayIfNoSpace(context, all)).map(all -> response(context, batches, all));
+    }
+
+    private static boolean lacksMetadata(RequestContext context, ProduceRequestData request) {
+        return ConnectionState.isNode(context.connection())
+                && MetadataIndexField.read(request) > context.image().index();
     }
 
     /// Delays the results if all batches were refused because of a full or broken disk, or a disk quota. The

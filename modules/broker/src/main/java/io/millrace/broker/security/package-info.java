@@ -5,7 +5,8 @@
 ///
 /// - **Authentication** [SaslHandlers], [ScramCredentialsHandler], [AlterScramCredentialsHandler].
 /// - **Delegation tokens** [DelegationTokenHandlers], [ExpiredTokenDeletion].
-/// - **Access control** [AclHandlers], [LastAdministratorCheck]. Which rights other requests need is in
+/// - **Access control** [AclHandlers], [LastAdministratorCheck], [AccessQuestionHandler], [RedriveCheckHandler].
+///   Which rights other requests need is in
 ///   `broker.access`.
 @NullMarked
 package io.millrace.broker.security;

@@ -38,9 +38,7 @@ class HiddenShareOffsetsTest {
         var acls = List.<MetadataRecord>of(acl(1, ResourceType.TOPIC, "orders"), acl(2, ResourceType.GROUP, "billing"));
         var context =
                 TestRequests.of(1, TestRequests.shard(TestRequests.cluster().after(acls, 2)));
-        context.limitAccess(new AccessDecisions(
-                new AccessRules(Set.of(), false),
-                () -> context.image().accessControl().acls()));
+        context.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), context::image));
         var request = new DescribeShareGroupOffsetsRequestData().setGroups(new ArrayList<>());
         for (var group : List.of("billing", "shipping"))
             request.groups()

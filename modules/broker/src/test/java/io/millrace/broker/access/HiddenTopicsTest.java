@@ -91,8 +91,7 @@ class HiddenTopicsTest {
 
     private static RequestContext context(int version, ClusterImage image) {
         var context = TestRequests.of(version, TestRequests.shard(image));
-        context.limitAccess(new AccessDecisions(
-                new AccessRules(Set.of(), false), () -> image.accessControl().acls()));
+        context.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), () -> image));
         return context;
     }
 

@@ -51,8 +51,7 @@ class CreateTopicsHandlerTest {
                 new MetadataBarrier(quorum, shards),
                 configs);
         var context = TestRequests.of(7, shards.all().getFirst());
-        context.limitAccess(new AccessDecisions(
-                new AccessRules(Set.of(), false), () -> IMAGE.accessControl().acls()));
+        context.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), () -> IMAGE));
         var view = new CreatableTopic().setName("view").setNumPartitions(-1).setReplicationFactor((short) -1);
         for (var source : sources)
             view.configs().add(new CreatableTopicConfig().setName("view.source").setValue(source));

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.MemoryLog;
 import io.millrace.broker.TestRequests;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.model.Promise;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
-import io.millrace.model.access.AclSet;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
@@ -22,6 +24,7 @@ import io.millrace.request.RequestContext;
 import io.millrace.request.login.DelegationTokenSecrets;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,8 +80,14 @@ class DelegationTokenHandlersTest {
     private RequestContext context(KafkaPrincipal client, int version) {
         var context = TestRequests.of(version, shard);
         context.connectionState().setPrincipal(client);
-        context.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), () -> new AclSet(acls)));
+        context.limitAccess(new AccessDecisions(new AccessRules(Set.of(), false), this::imageWithAcls));
         return context;
+    }
+
+    private ClusterImage imageWithAcls() {
+        var records = new ArrayList<MetadataRecord>();
+        acls.forEach((id, acl) -> records.add(new AclAdded(id, acl)));
+        return ClusterImage.EMPTY.after(records, 1);
     }
 
     /// The response, after this node has applied the change.

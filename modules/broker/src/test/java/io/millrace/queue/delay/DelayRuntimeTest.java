@@ -143,6 +143,11 @@ class DelayRuntimeTest {
         public boolean isFull(PartitionId log) {
             return delivery.delayedRecords().isFull(log);
         }
+
+        @Override
+        public Map<Uuid, Long> waitingBytes(PartitionId log) {
+            return delivery.delayedRecords().waitingBytes(log);
+        }
     }
 
     /// Loses some requests and some responses, and delays the others.
@@ -566,6 +571,37 @@ class DelayRuntimeTest {
         whenReceived = () -> {};
         var refused = assertInstanceOf(Refused.class, append(1, record("b=2", "deliver-after", "1s")));
         assertEquals(Errors.POLICY_VIOLATION, refused.code());
+    }
+
+    private long waitingBytes() {
+        long bytes = 0;
+        for (var shard : fixture.shards.all())
+            for (var partition : shard.partitions())
+                bytes += DelayedAppends.waitingBytes(partition).getOrDefault(BrokerFixture.ORDERS, 0L);
+        return bytes;
+    }
+
+    /// If records that are due were refused, the quota that they count for would stay exceeded.
+    @Test
+    void recordsCountForTheQuotaWhileTheyWaitAndAreDeliveredAboveIt() {
+        append(0, record("a=" + "x".repeat(100_000), "deliver-after", "1h"), record("b=2", "deliver-after", "1s"));
+        fixture.applyRecords(new DiskQuotaExceeded("orders", true));
+        fixture.advanceTime(1_000);
+        assertEquals(List.of("b=2"), visible());
+        assertEquals(94_000, waitingBytes(), 7_000);
+        restart();
+        assertEquals(94_000, waitingBytes(), 7_000);
+        fixture.advanceTime(3_600_000);
+        assertEquals(0, waitingBytes());
+    }
+
+    @Test
+    void theRecordsOfADeletedTopicDoNotWaitUntilTheyAreDue() {
+        append(0, record("a=1", "deliver-after", "3000d"));
+        assertTrue(waitingBytes() > 0);
+        fixture.applyRecords(new TopicDeleted(BrokerFixture.ORDERS));
+        for (int i = 0; i < 3; i++) fixture.advanceTime(1_000);
+        assertEquals(0, waitingBytes());
     }
 
     @Test

@@ -9,9 +9,15 @@ import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.TestRequests;
 import io.millrace.broker.produce.ProduceHandler;
 import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.DeadLetterSource;
+import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
+import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.OffsetRange;
@@ -30,6 +36,7 @@ import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.ShardContext;
 import io.millrace.request.ColdReads;
+import io.millrace.request.ConnectionState;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RecordRangeReader;
@@ -81,6 +88,9 @@ class DeadLetterWriterTest {
 
     /// How many batches were parsed.
     private int parsedBatches;
+
+    /// The metadata of the leader of the dead-letter topic; null if it is that of the writer.
+    private @Nullable ClusterImage imageOfLeader;
 
     /// What the writer has reported.
     private final List<Long> progress = new ArrayList<>();
@@ -153,7 +163,10 @@ class DeadLetterWriterTest {
             if (produce.topicData().iterator().next().topicId().equals(silentTopic)) return new Promise<>();
             boolean isLost = sentBatches++ == lostResponse;
             var handler = new ProduceHandler(fixture.shards, TxnCoordinatorClient.NONE);
-            return handler.handle(TestRequests.of(version, fixture.shard(1)), produce)
+            var context = TestRequests.of(
+                    version, imageOfLeader == null ? fixture.shard(1) : TestRequests.shard(imageOfLeader));
+            ConnectionState.of(context.connection()).setNode();
+            return handler.handle(context, produce)
                     .map(response -> isLost ? new Outcome.NoResponse("lost") : new Outcome.Response(response));
         }
 
@@ -398,7 +411,23 @@ class DeadLetterWriterTest {
         return new Acl(resources, "User:" + user, Acl.ANY_HOST, Operation.READ, Permission.ALLOW);
     }
 
-    /// The topic gets records of all topics of the group.
+    /// It would let clients read the dead letter by their rights for the earlier sources.
+    @Test
+    void aLeaderThatDoesNotKnowTheSourceYetRefusesTheDeadLetter() {
+        createDeadLetterTopic();
+        imageOfLeader = fixture.shard(0).image();
+        var source =
+                new DeadLetterSource(DeadLetterSource.Kind.CONSUMED, "billing", "orders", BrokerFixture.ORDERS, "");
+        fixture.applyRecords(
+                new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.PROVENANCE.number()),
+                new DeadLetterSourcesSet(DEAD, new DeadLetterSources(false, List.of(source), List.of())));
+        assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, write(Map.of(), 0, 1));
+        assertEquals(List.of(), deadLetters());
+        imageOfLeader = null;
+        assertEquals(Errors.NONE, write(Map.of(), 0, 1));
+    }
+
+    /// Before the upgrade is complete. The topic gets records of all topics of the group.
     @Test
     void onlyUsersOfTheGroupGetTheRightsOfTheSource() {
         var orders = ResourcePattern.startingWith(ResourceType.TOPIC, "ord");

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-/// Names and passwords in SCRAM, with Kafka's own client.
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.ManualClock;
@@ -15,6 +14,7 @@ import javax.security.sasl.SaslException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/// Names and passwords in SCRAM, with Kafka's own client.
 class ScramNamesTest {
 
     private static final String MECHANISM = "SCRAM-SHA-512";

@@ -3,12 +3,14 @@ package io.millrace.cli.acl;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.NodeRequest;
 import io.millrace.cli.query.ClusterFeatures;
 import io.millrace.cli.query.NodeAccessSettings;
 import io.millrace.config.AccessSettings;
 import io.millrace.json.Json;
 import io.millrace.model.access.AccessDecision;
 import io.millrace.model.access.AccessDecision.ByAcl;
+import io.millrace.model.access.AccessDecision.Derived;
 import io.millrace.model.access.AccessDecision.NoAclForResource;
 import io.millrace.model.access.AccessDecision.NoMatchingAcl;
 import io.millrace.model.access.AccessDecision.SuperUser;
@@ -18,9 +20,13 @@ import io.millrace.model.access.AclSet;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
+import io.millrace.wire.AccessQuestionField;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,7 +34,8 @@ import picocli.CommandLine.Parameters;
 
 /// `millrace acl check USER OPERATION RESOURCE`: whether a user may do something, and which rule decides that.
 ///
-/// It asks the cluster for its ACLs and settings, and decides with the same code as the nodes.
+/// It asks the cluster for its ACLs and settings, and decides with the same code as the nodes. Rights that follow
+/// from those for other resources, it gets from a node.
 @Command(
         name = "check",
         description = "Say whether a user may do something, and why.",
@@ -51,6 +58,8 @@ final class AclCheck extends AdminCommand {
 
     @Option(names = "--host", paramLabel = "ADDRESS", description = "The address from which the user connects.")
     private String host = "";
+
+    private static final short DESCRIBE_ACLS = 3;
 
     private Operation operation = Operation.ALL;
     private @Nullable ResourcePattern resources;
@@ -88,13 +97,27 @@ final class AclCheck extends AdminCommand {
         }
         if (rules == null) throw new IllegalStateException("the cluster has no nodes");
         var client = new Client(AclBindings.principal(user), host);
-        var decision =
+        var byAcls =
                 rules.decide(AclSet.of(AclBindings.read(admin)), client, operation, checked.type(), checked.name());
+        var decision = derived(admin, client, checked)
+                .<AccessDecision>map(found -> found)
+                .orElse(byAcls);
         report(decision.isAllowed(), reason(decision), decision instanceof ByAcl(var acl) ? acl : null);
         var asked = new Acl(checked, client.principal(), client.host(), operation, Acl.Permission.ALLOW);
         if (!decision.isAllowed())
             AclCreation.unknownNames(admin, List.of(asked), "").forEach(this::note);
         return decision.isAllowed() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private Optional<Derived> derived(Admin admin, Client client, ResourcePattern checked) throws Exception {
+        var filter = AclBindings.of(
+                        new Acl(checked, client.principal(), client.host(), operation, Acl.Permission.ALLOW))
+                .toFilter();
+        var request = new DescribeAclsRequest.Builder(filter).build(DESCRIBE_ACLS);
+        AccessQuestionField.add(request.data());
+        var response = (DescribeAclsResponse) NodeRequest.sendToAny(admin, request, connectionOptions.timeout());
+        response.error().error().maybeThrow();
+        return AccessQuestionField.read(response.data());
     }
 
     private void report(boolean isAllowed, String reason, @Nullable Acl acl) {
@@ -110,6 +133,7 @@ final class AclCheck extends AdminCommand {
         return switch (decision) {
             case SuperUser _ -> "the user is one of super.users";
             case ByAcl(var acl) -> acl.toString();
+            case Derived derived -> derived.reason();
             case NoMatchingAcl _ -> "no ACL allows it";
             case NoAclForResource(boolean isAllowed) ->
                 isAllowed

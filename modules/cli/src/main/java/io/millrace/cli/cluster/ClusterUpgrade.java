@@ -43,7 +43,7 @@ final class ClusterUpgrade extends AdminCommand {
             "records can be delayed: consumers get them after a time, or at a time",
             "a new partition with one copy gets another node if its node fails before the first record",
             "share groups can consume views",
-            "every node can take part in the recovery of a lost quorum");
+            "every node can take part in the recovery of a lost quorum; rights for copies follow their sources");
 
     /// What the nodes support if they run the release of this command.
     static final int HIGHEST_LEVEL = CHANGES.size() + 1;

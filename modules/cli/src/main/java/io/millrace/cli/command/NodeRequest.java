@@ -3,6 +3,7 @@ package io.millrace.cli.command;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.ClientUtils;
@@ -31,7 +32,23 @@ public final class NodeRequest {
     private static final long NO_IDLE_TIMEOUT = -1;
     private static final String CONNECTION = "node";
 
+    private static final int MAX_ANSWER_BYTES = 16 << 20;
+
     private NodeRequest() {}
+
+    /// Sends a request that every node can answer, to the first node that does.
+    public static AbstractResponse sendToAny(Admin admin, AbstractRequest request, Duration timeout) throws Exception {
+        var failure = new IOException("the cluster has no nodes");
+        int timeoutMs = Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE);
+        for (var node : AdminCommand.await(admin.describeCluster().nodes())) {
+            try {
+                return send(admin, node, request, timeoutMs, MAX_ANSWER_BYTES);
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
 
     /// @param maxBytes a longer response is not one to this request: something else listens at that address
     public static AbstractResponse send(Admin admin, Node node, AbstractRequest request, int timeoutMs, int maxBytes)

@@ -4,16 +4,22 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.NodeRequest;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.deadletter.Redrive;
 import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.json.Json;
+import io.millrace.wire.RedriveCheckField;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,10 +38,11 @@ import picocli.CommandLine.Parameters;
             "dlq purge.",
             "All groups that read the source get them again, also those that have processed them.",
             "If a dead letter has no copy of its record, the record is read from its source, while it is there.",
+            "With access control, those stay that somebody may have written who may not write to their source.",
             "Examples: millrace dlq redrive dlq.billing --dry-run",
             "          millrace dlq redrive orders.DLT --reason timeout --older-than 10m",
             "JSON: {\"topic\",\"dryRun\",\"redriven\",\"sources\":{\"TOPIC\":COUNT},\"duplicates\",\"withoutSource\",",
-            "  \"withoutContent\",\"more\"}"
+            "  \"withoutContent\",\"unconfirmed\":{\"TOPIC\":COUNT},\"more\"}"
         })
 final class DlqRedrive extends AdminCommand {
 
@@ -48,6 +55,9 @@ final class DlqRedrive extends AdminCommand {
     @Option(names = "--max", paramLabel = "N", description = "Send N records at most.")
     private long max = Long.MAX_VALUE;
 
+    @Option(names = "--trust-headers", description = "Also send those whose headers may be forged. Needs --source.")
+    private boolean trustsHeaders;
+
     @Option(names = "--dry-run", description = "Only say what would be sent.")
     private boolean isDryRun;
 
@@ -58,6 +68,8 @@ final class DlqRedrive extends AdminCommand {
     public void validate() throws CommandException {
         if (max < 1) throw CommandException.usage("--max must be at least 1");
         filter.validate();
+        if (trustsHeaders && filter.selection().source() == null)
+            throw CommandException.usage("--trust-headers needs the topic to trust: --source TOPIC");
     }
 
     @Override
@@ -97,7 +109,7 @@ final class DlqRedrive extends AdminCommand {
         var redrive = new Redrive(topic, filter.selection(), max, reader.states());
         reader.read(letter -> {
             var candidate = redrive.next(letter);
-            if (candidate != null) {
+            if (candidate != null && isConfirmed(admin, redrive, candidate)) {
                 var origin = candidate.origin();
                 int partitions = partitionCount(admin, origin.topic());
                 var found = candidate.isAtSource(partitions) ? records.find(origin) : null;
@@ -107,6 +119,19 @@ final class DlqRedrive extends AdminCommand {
             return !redrive.hasMore();
         });
         return redrive.result();
+    }
+
+    /// True also if the source does not exist: that is counted otherwise.
+    private boolean isConfirmed(Admin admin, Redrive redrive, Redrive.Candidate candidate) throws Exception {
+        return trustsHeaders
+                || partitionCount(admin, candidate.origin().topic()) == 0
+                || redrive.isConfirmed(candidate, source -> obstacle(admin, source));
+    }
+
+    private Optional<String> obstacle(Admin admin, String source) throws Exception {
+        var request = new MetadataRequest(RedriveCheckField.newRequest(topic, source), RedriveCheckField.VERSION);
+        var response = (MetadataResponse) NodeRequest.sendToAny(admin, request, connectionOptions.timeout());
+        return RedriveCheckField.obstacle(response.data());
     }
 
     private int partitionCount(Admin admin, String source) throws Exception {
@@ -125,15 +150,27 @@ final class DlqRedrive extends AdminCommand {
 
     private void print(Redrive.Result result) {
         if (json) {
+            var unconfirmed = new TreeMap<String, Long>();
+            result.unconfirmed().forEach((source, left) -> unconfirmed.put(source, left.records()));
             print(Json.object(
-                    "topic", topic,
-                    "dryRun", isDryRun,
-                    "redriven", result.redriven(),
-                    "sources", result.sources(),
-                    "duplicates", result.duplicates(),
-                    "withoutSource", result.withoutSource(),
-                    "withoutContent", result.withoutContent(),
-                    "more", result.hasMore()));
+                    "topic",
+                    topic,
+                    "dryRun",
+                    isDryRun,
+                    "redriven",
+                    result.redriven(),
+                    "sources",
+                    result.sources(),
+                    "duplicates",
+                    result.duplicates(),
+                    "withoutSource",
+                    result.withoutSource(),
+                    "withoutContent",
+                    result.withoutContent(),
+                    "unconfirmed",
+                    unconfirmed,
+                    "more",
+                    result.hasMore()));
             return;
         }
         var verb = isDryRun ? "would send " : "sent ";
@@ -148,6 +185,14 @@ final class DlqRedrive extends AdminCommand {
         if (result.withoutContent() > 0)
             note(CountFormat.format(result.withoutContent(), "dead letter")
                     + " left out: without a copy of the record, which cannot be read at its source, or is deleted");
+        result.unconfirmed()
+                .forEach((source, left) ->
+                        note("%s left out: %s. If they are genuine: millrace dlq redrive %s --source %s --trust-headers"
+                                .formatted(
+                                        CountFormat.format(left.records(), "dead letter"),
+                                        left.reason(),
+                                        topic,
+                                        source)));
         if (result.hasMore()) note("there are more than --max " + max);
     }
 }

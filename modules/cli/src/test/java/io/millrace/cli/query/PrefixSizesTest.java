@@ -2,8 +2,10 @@ package io.millrace.cli.query;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.wire.CopiesField.Copies;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -20,5 +22,13 @@ class PrefixSizesTest {
         assertEquals(
                 Map.of("acme.", 123L, "acme.test.", 3L, "b", 0L, "_", 0L),
                 PrefixSizes.sums(sizes, List.of("acme.", "acme.test.", "b", "_")));
+    }
+
+    @Test
+    void copiesCountOnceForThePrefixesOfTheirSources() {
+        var sums = new TreeMap<>(Map.of("acme.", 1L, "b", 0L, "dlq.", 50L));
+        PrefixSizes.addCopies("dlq.a", List.of(new Copies(List.of("acme.a", "acme.b", "dlq.b"), 50)), sums);
+        PrefixSizes.addCopies("__delayed_records", List.of(new Copies(List.of("b"), 7)), sums);
+        assertEquals(Map.of("acme.", 51L, "b", 7L, "dlq.", 50L), sums);
     }
 }

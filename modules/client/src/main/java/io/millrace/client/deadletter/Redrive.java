@@ -6,13 +6,14 @@ import io.millrace.model.record.LogRecord.Header;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which dead letters of a topic are sent back to their source, and counts them.
 ///
 /// The caller reads the topic from its beginning, and calls [#next] for each dead letter. For a candidate it looks
-/// up the source, and sends what [#complete] returns. Not thread-safe.
+/// up the source, asks [#isConfirmed], and sends what [#complete] returns. Not thread-safe.
 public final class Redrive {
 
     /// A dead letter that is sent back if its source exists and its record is known.
@@ -37,15 +38,34 @@ public final class Redrive {
             @Nullable ByteBuffer value,
             List<Header> headers) {}
 
+    /// Asks the cluster whether dead letters may go to a topic: anybody who may write them can forge their
+    /// headers.
+    ///
+    /// @param <E> what the question can throw
+    @FunctionalInterface
+    public interface SourceCheck<E extends Exception> {
+        /// Why not; empty if they may.
+        Optional<String> obstacle(String source) throws E, InterruptedException;
+    }
+
+    /// The dead letters that name a topic which the cluster does not confirm as their source.
+    public record Unconfirmed(long records, String reason) {}
+
     /// What was sent and left out. Dead letters that were sent before, or are not selected, are not counted.
     ///
     /// @param sources        the records that were sent, by topic
     /// @param duplicates     left out, because an earlier dead letter is about the same record
     /// @param withoutSource  left out, because no header names the source, or it does not exist
     /// @param withoutContent left out, because they have no copy of their record, and it cannot be read
+    /// @param unconfirmed    left out, because their headers may be forged, by the topic that they name
     /// @param hasMore        whether there are more than the user wants
     public record Result(
-            Map<String, Long> sources, long duplicates, long withoutSource, long withoutContent, boolean hasMore) {
+            Map<String, Long> sources,
+            long duplicates,
+            long withoutSource,
+            long withoutContent,
+            Map<String, Unconfirmed> unconfirmed,
+            boolean hasMore) {
 
         /// How many were sent.
         public long redriven() {
@@ -57,6 +77,10 @@ public final class Redrive {
     private final DeadLetterSelection selection;
     private final DeadLetterStates states;
     private final Map<String, Long> sources = new TreeMap<>();
+    private final Map<String, Unconfirmed> unconfirmed = new TreeMap<>();
+
+    /// The answers of the cluster, for topics that exist.
+    private final Map<String, Optional<String>> obstacles = new TreeMap<>();
 
     /// How many may still be sent.
     private long rest;
@@ -98,6 +122,20 @@ public final class Redrive {
         return new Candidate(letter, origin);
     }
 
+    /// Whether the candidate may go to its source, which exists. Otherwise it is left out.
+    public <E extends Exception> boolean isConfirmed(Candidate candidate, SourceCheck<E> check)
+            throws E, InterruptedException {
+        var source = candidate.origin().topic();
+        var obstacle = obstacles.get(source);
+        if (obstacle == null) {
+            obstacle = check.obstacle(source);
+            obstacles.put(source, obstacle);
+        }
+        obstacle.ifPresent(reason -> unconfirmed.merge(
+                source, new Unconfirmed(1, reason), (before, _) -> new Unconfirmed(before.records() + 1, reason)));
+        return obstacle.isEmpty();
+    }
+
     /// The record to send, which counts as sent from now on. Null if the candidate is left out.
     ///
     /// @param partitions of the source; 0 if it does not exist
@@ -133,6 +171,7 @@ public final class Redrive {
     }
 
     public Result result() {
-        return new Result(new TreeMap<>(sources), duplicates, withoutSource, withoutContent, hasMore);
+        return new Result(
+                new TreeMap<>(sources), duplicates, withoutSource, withoutContent, new TreeMap<>(unconfirmed), hasMore);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.config.DeadLetterSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ public final class RedriveProgress {
     /// The name of the group that stores the progress, and of the transactional id. It begins with the topic's
     /// name, so users with rights for a prefix have them here too.
     public static String groupOf(String topic) {
-        return topic + ".redrive";
+        return topic + DeadLetterSettings.REDRIVE_SUFFIX;
     }
 
     /// Nothing is done yet.

@@ -64,12 +64,23 @@ final class ChunkIndex {
         return entry == null || offset >= entry.getValue().end ? null : entry.getValue();
     }
 
-    void addWaiting(long offset, boolean isInTransaction) {
+    void addWaiting(long offset, long recordBytes, boolean isInTransaction) {
         var chunk = chunkOf(offset);
         if (chunk == null) return;
-        chunk.addWaiting(offset);
+        chunk.addWaiting(offset, recordBytes + RECORD_BYTES);
         if (isInTransaction) chunk.setInTransaction(offset, true);
         waiting++;
+    }
+
+    /// The approximate size of a record in the log, without compression; 0 if it does not wait.
+    long waitingBytes(long offset) {
+        var chunk = chunkOf(offset);
+        return chunk == null ? 0 : chunk.waitingBytes(offset);
+    }
+
+    /// All parts in which records wait are read, whenever these are due.
+    void loadAll(long nowMs) {
+        for (var chunk : chunks.values()) if (!chunk.isDone()) isDueAt(chunk.first, nowMs);
     }
 
     /// The record does not wait any more. False if it did not wait.

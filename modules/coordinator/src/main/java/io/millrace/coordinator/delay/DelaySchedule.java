@@ -12,14 +12,16 @@ import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiPredicate;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The delayed records of one partition of `__delayed_records`, as they follow from its log. Decides which are
 /// delivered when.
 ///
-/// Only records that are due within [LoadedRecords#LOOKAHEAD_MS] are in memory. Of the others there are a few bits, and
-/// the time when the first one of each part of the log is due; then that part is read.
+/// Only records that are due within [LoadedRecords#LOOKAHEAD_MS] are in memory. Of the others there are two bytes,
+/// and the time when the first one of each part of the log is due; then that part is read.
 ///
 /// What holds after every method:
 /// 1. The state follows from the committed entries of the log, apart from what is in memory or being sent, and from
@@ -138,8 +140,9 @@ public final class DelaySchedule {
 
     private void addWaiting(TargetPartition target, LogRecord record, long nowMs) {
         boolean isInTransaction = entries.stored().source().isTransactional();
-        chunks.addWaiting(record.offset(), isInTransaction);
+        chunks.addWaiting(record.offset(), record.sizeBytes(), isInTransaction);
         target.waiting++;
+        target.waitingBytes += chunks.waitingBytes(record.offset());
         var due = new DueRecord(entries.arrivalOf(record), record);
         if (isInTransaction) target.transactions.isDueAt(record.timestampMs());
         else if (isReplaying || !loadIfDue(target, due, nowMs)) chunks.isDueAt(record.offset(), record.timestampMs());
@@ -235,6 +238,14 @@ public final class DelaySchedule {
         return targets.endDeleted(isDeleted);
     }
 
+    /// Gives up the records of topics that were deleted: they count for no disk quota, so they must not stay on
+    /// the disk until they are due. The log is read to find them.
+    ///
+    /// @param isDeleted as for [#endDeleted]
+    public void dropDeleted(BiPredicate<PartitionId, Long> isDeleted, long nowMs) {
+        if (targets.cancelDeleted(isDeleted)) chunks.loadAll(nowMs);
+    }
+
     /// The part of the log to read next; null if nothing more is due soon, too much is in memory, or another part is
     /// being read. Then [#onLoaded] or [#onNotLoaded] must be called.
     public @Nullable OffsetRange nextToLoad(long nowMs) {
@@ -302,6 +313,11 @@ public final class DelaySchedule {
     /// How many records wait.
     public long waiting() {
         return chunks.waiting();
+    }
+
+    /// The approximate size of the records that wait, without compression, by the id of their topic.
+    public Map<Uuid, Long> waitingBytes() {
+        return targets.waitingBytes();
     }
 
     /// When the first record that is not delivered yet is or was due; [LogChunk#NEVER] for none.

@@ -1,9 +1,11 @@
 package io.millrace.coordinator.delay;
 
 import io.millrace.model.RetryDelay;
+import java.util.Arrays;
 import java.util.BitSet;
 
-/// A part of the log that is read at once, and what the schedule knows of its records: a few bits for each.
+/// A part of the log that is read at once, and what the schedule knows of its records: a byte and a few bits for
+/// each.
 final class LogChunk {
 
     /// Stands for the due time of no record.
@@ -29,6 +31,9 @@ final class LogChunk {
 
     private final BitSet loaded = new BitSet();
     private final BitSet inTransaction = new BitSet();
+    /// The size of each record that waits, as a [CompactSize].
+    private byte[] sizes = new byte[0];
+
     private int waitingCount;
     private int failedReads;
     private long pausedUntilMs;
@@ -38,8 +43,11 @@ final class LogChunk {
         this.end = first;
     }
 
-    void addWaiting(long offset) {
-        waiting.set(index(offset));
+    void addWaiting(long offset, long recordBytes) {
+        int index = index(offset);
+        if (index >= sizes.length) sizes = Arrays.copyOf(sizes, index + index / 4 + 16);
+        sizes[index] = CompactSize.encode(recordBytes);
+        waiting.set(index);
         waitingCount++;
     }
 
@@ -53,6 +61,11 @@ final class LogChunk {
         waitingCount--;
         if (waitingCount == 0) nextDueMs = NEVER;
         return true;
+    }
+
+    /// The approximate size of a record; 0 if it does not wait.
+    long waitingBytes(long offset) {
+        return isWaiting(offset) ? CompactSize.decode(sizes[index(offset)]) : 0;
     }
 
     boolean isWaiting(long offset) {

@@ -57,6 +57,12 @@ final class TargetPartition {
     /// How many records wait.
     long waiting;
 
+    /// Their approximate size, without compression.
+    long waitingBytes;
+
+    /// Whether the topic was deleted, which cancels all records.
+    boolean isDeleted;
+
     /// An index of the metadata at which the topic existed.
     long metadataIndex;
 
@@ -100,6 +106,7 @@ final class TargetPartition {
 
     /// @param originalOffset the offset of the record that it is a copy of, else its own
     boolean isCancelled(LogRecord record, long originalOffset) {
+        if (isDeleted) return true;
         var key = record.key();
         return key != null
                 && !cancellations.isEmpty()

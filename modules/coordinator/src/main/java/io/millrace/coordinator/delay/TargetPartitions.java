@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import org.apache.kafka.common.Uuid;
 
 /// The partitions to which the records of a log are delivered.
 final class TargetPartitions {
@@ -42,5 +43,24 @@ final class TargetPartitions {
             if (!target.transactions.isEmpty() && isDeleted.test(target.id, target.metadataIndex))
                 ended.addAll(target.transactions.abortAll(target.id));
         return ended;
+    }
+
+    /// Cancels the records of topics that were deleted. Returns whether there were any.
+    boolean cancelDeleted(BiPredicate<PartitionId, Long> isDeleted) {
+        boolean isAnyNew = false;
+        for (var target : targets.values()) {
+            if (target.isDeleted || target.waiting == 0) continue;
+            target.isDeleted = isDeleted.test(target.id, target.metadataIndex);
+            isAnyNew |= target.isDeleted;
+        }
+        return isAnyNew;
+    }
+
+    /// See [DelaySchedule#waitingBytes].
+    Map<Uuid, Long> waitingBytes() {
+        var byTopic = new LinkedHashMap<Uuid, Long>();
+        for (var target : targets.values())
+            if (target.waiting > 0) byTopic.merge(target.id.topicId(), target.waitingBytes, Long::sum);
+        return byTopic;
     }
 }

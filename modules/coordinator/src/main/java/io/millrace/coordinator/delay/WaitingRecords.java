@@ -24,6 +24,7 @@ final class WaitingRecords {
 
     /// The record does not wait any more, if it did.
     void remove(TargetPartition target, long offset) {
+        target.waitingBytes -= chunks.waitingBytes(offset);
         if (chunks.remove(offset)) target.waiting--;
     }
 

@@ -8,6 +8,7 @@ import io.millrace.client.read.TopicReader;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.registry.SchemaRegistry;
 import io.millrace.registry.state.TopicRecord;
 import java.io.IOException;
@@ -29,7 +30,7 @@ final class SchemaTopic {
 
     private static final Logger LOG = LoggerFactory.getLogger(SchemaTopic.class);
 
-    static final String NAME = "_schemas";
+    static final String NAME = TopicNameRules.SCHEMAS;
 
     private static final int RECORDS_PER_READ = 1_000;
 

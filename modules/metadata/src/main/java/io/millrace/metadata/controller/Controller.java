@@ -29,9 +29,11 @@ import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
 import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
+import io.millrace.metadata.controller.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
+import io.millrace.metadata.controller.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.image.ClusterImage;
 
 /// The controller's logic: decides which metadata records and which response follow from a command.
@@ -41,10 +43,12 @@ public final class Controller {
 
     private final TopicCreation topicCreation;
     private final ConfigChanges configChanges;
+    private final DeadLetterSourceRules deadLetterSources;
 
     public Controller(ConfigSchema schema) {
         this.configChanges = new ConfigChanges(schema);
         this.topicCreation = new TopicCreation(configChanges);
+        this.deadLetterSources = new DeadLetterSourceRules(topicCreation);
     }
 
     /// @param nowMs wall-clock milliseconds of the deciding node, for time-dependent rules
@@ -79,6 +83,8 @@ public final class Controller {
                 BalancingMoves.keepFactors(image, ReassignmentRules.reassign(image, reassign));
             case MoveReplicas move -> BalancingMoves.start(image, move);
             case CreateTopics create -> topicCreation.create(image, create);
+            case AddDeadLetterSources add -> deadLetterSources.add(image, add);
+            case ReportScannedDeadLetters report -> DeadLetterSourceRules.onScanned(image, report);
             case DeleteTopics delete -> TopicDeletion.delete(image, delete);
             case CreatePartitions create -> PartitionCreation.create(image, create);
             case AlterConfigs alter ->

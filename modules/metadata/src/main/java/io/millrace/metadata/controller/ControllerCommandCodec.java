@@ -30,14 +30,17 @@ import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
 import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
+import io.millrace.metadata.controller.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
 import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
+import io.millrace.metadata.controller.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.image.AclCodec;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
+import io.millrace.metadata.image.ProvenanceCodec;
 import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.metadata.image.VersionedMessage;
 import java.nio.ByteBuffer;
@@ -81,6 +84,7 @@ public final class ControllerCommandCodec {
                     ExpireDelegationToken _,
                     DeleteExpiredTokens _ -> ClusterLevel.MULTI_TENANCY;
             case ReportLostReplicas _, ReportReturnedReplicas _ -> ClusterLevel.LOG_DIRECTORIES;
+            case AddDeadLetterSources _, ReportScannedDeadLetters _ -> ClusterLevel.PROVENANCE;
             default -> ClusterLevel.INITIAL;
         };
     }
@@ -148,12 +152,20 @@ public final class ControllerCommandCodec {
             }
             case HashImage() -> 11;
             case CreateTopics create -> {
-                out.list(create.topics(), topic -> CommandValueCodecs.write(topic, out));
-                out.number(create.defaults().partitions());
-                out.number(create.defaults().replicationFactor());
-                out.number(create.seed());
-                out.flag(create.validateOnly());
+                writeCreation(create, out);
                 yield 12;
+            }
+            case AddDeadLetterSources(var topic, var sources, var creation) -> {
+                out.text(topic);
+                out.list(sources, source -> ProvenanceCodec.write(source, out));
+                out.optional(creation, create -> writeCreation(create, out));
+                yield 40;
+            }
+            case ReportScannedDeadLetters(var topic, int partition, var claimed) -> {
+                out.uuid(topic);
+                out.number(partition);
+                out.list(claimed, out::text);
+                yield 41;
             }
             case DeleteTopics(var topics) -> {
                 out.list(topics, topic -> CommandValueCodecs.write(topic, out));
@@ -278,12 +290,7 @@ public final class ControllerCommandCodec {
                         CommandValueCodecs.election(in), in.optional(() -> in.list(() -> ValueCodecs.partition(in))));
             case 10 -> new SetVoters(ValueCodecs.ids(in));
             case 11 -> new HashImage();
-            case 12 ->
-                new CreateTopics(
-                        in.list(() -> CommandValueCodecs.newTopic(in)),
-                        new CreationDefaults(in.number(), in.number()),
-                        in.number(),
-                        in.flag());
+            case 12 -> createTopics(in);
             case 13 -> new DeleteTopics(in.list(() -> CommandValueCodecs.topicRef(in)));
             case 14 ->
                 new CreatePartitions(in.list(() -> CommandValueCodecs.newPartitions(in)), in.number(), in.flag());
@@ -315,6 +322,10 @@ public final class ControllerCommandCodec {
             case 33 ->
                 new ReportReturnedReplicas(
                         in.number(), in.uuid(), in.list(() -> CommandValueCodecs.returnedReplica(in)));
+            case 40 ->
+                new AddDeadLetterSources(
+                        in.text(), in.list(() -> ProvenanceCodec.source(in)), in.optional(() -> createTopics(in)));
+            case 41 -> new ReportScannedDeadLetters(in.uuid(), in.number(), in.list(in::text));
             default -> throw ENVELOPE.unknownTypeError(type);
         };
     }
@@ -330,5 +341,21 @@ public final class ControllerCommandCodec {
         boolean isPageCacheDefault = !in.isAtEnd() && in.flag(); // version 1 ends here
         return new RegisterNode(
                 id, incarnation, directoryId, rack, endpoints, hasLostNothing, isPageCacheDefault, previous);
+    }
+
+    private static void writeCreation(CreateTopics create, FieldWriter out) {
+        out.list(create.topics(), topic -> CommandValueCodecs.write(topic, out));
+        out.number(create.defaults().partitions());
+        out.number(create.defaults().replicationFactor());
+        out.number(create.seed());
+        out.flag(create.validateOnly());
+    }
+
+    private static CreateTopics createTopics(FieldReader in) {
+        return new CreateTopics(
+                in.list(() -> CommandValueCodecs.newTopic(in)),
+                new CreationDefaults(in.number(), in.number()),
+                in.number(),
+                in.flag());
     }
 }

@@ -1,7 +1,12 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.image.DeadLetterSource;
+import io.millrace.model.access.Client;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +43,25 @@ public sealed interface TopicCommand extends ControllerCommand {
             configs = List.copyOf(configs);
         }
 
+        /// The entries of `configs` that say who creates a view. They are not stored as settings.
+        static final String CREATOR = "view.creator";
+
+        static final String CREATOR_HOST = "view.creator.host";
+
+        /// The same view with its creator, whatever the client has sent as such. Needs
+        /// [io.millrace.metadata.image.ClusterLevel#PROVENANCE].
+        public NewTopic withCreator(Client creator) {
+            var all = new ArrayList<>(configs);
+            all.add(new ConfigEntry(CREATOR, creator.principal()));
+            all.add(new ConfigEntry(CREATOR_HOST, creator.host()));
+            return new NewTopic(name, id, partitions, replicationFactor, assignments, all);
+        }
+
+        Optional<Client> creator() {
+            var host = Objects.requireNonNullElse(setting(CREATOR_HOST), "");
+            return Optional.ofNullable(setting(CREATOR)).map(principal -> new Client(principal, host));
+        }
+
         /// The value of a setting, or null. If the client repeats a setting, the last one counts, as in Kafka.
         public @Nullable String setting(String setting) {
             String value = null;
@@ -57,6 +81,29 @@ public sealed interface TopicCommand extends ControllerCommand {
     /// @param partitions        the default number of partitions
     /// @param replicationFactor the default replication factor; -1 for the number of nodes, at most 3
     record CreationDefaults(int partitions, int replicationFactor) {}
+
+    /// Adds sources to a dead-letter topic, before a node writes their dead letters. Response:
+    /// [ControllerResponse.Done], or [ControllerResponse.Refused].
+    ///
+    /// @param creation of this one topic, if it does not exist; null if it is not to be created
+    record AddDeadLetterSources(
+            String topic,
+            List<DeadLetterSource> sources,
+            @Nullable CreateTopics creation) implements TopicCommand {
+        public AddDeadLetterSources {
+            sources = List.copyOf(sources);
+        }
+    }
+
+    /// The leader has read a partition of a dead-letter topic that the cluster has not created. Response:
+    /// [ControllerResponse.Done].
+    ///
+    /// @param claimed the topics that the headers of its dead letters name
+    record ReportScannedDeadLetters(Uuid topic, int partition, List<String> claimed) implements TopicCommand {
+        public ReportScannedDeadLetters {
+            claimed = List.copyOf(claimed);
+        }
+    }
 
     /// Deletes topics. Response: [ControllerResponse.TopicsDeleted], one item per topic.
     record DeleteTopics(List<TopicRef> topics) implements TopicCommand {

@@ -16,6 +16,7 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
+import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
@@ -137,6 +138,7 @@ final class TopicCreation {
             case ViewCreation.Result.Refused(var code, var message) -> rejected(requested.name(), code, message);
             case ViewCreation.Result.Created(var view) -> {
                 records.add(new ViewCreated(view));
+                requested.creator().ifPresent(creator -> records.add(new ViewCreatorSet(view.id(), creator)));
                 var topic = new Topic(view.name(), view.id(), view.source(image).partitions());
                 yield new CreatedTopic(view.name(), Errors.NONE, null, topic, view.settings(image));
             }

@@ -52,7 +52,7 @@ final class ViewCreation {
                     "There are no views until all nodes run this release and the cluster is upgraded: "
                             + "type `millrace cluster upgrade`.");
         for (var config : requested.configs()) {
-            if (!isViewSetting(config.name()))
+            if (!isViewSetting(config.name()) && !isCreator(config.name()))
                 return new Result.Refused(
                         Errors.INVALID_CONFIG,
                         "A view has no settings but %s and %s: %s applies to its source."
@@ -88,6 +88,11 @@ final class ViewCreation {
             case HeaderFilter.Result.Invalid(var message) ->
                 new Result.Refused(Errors.INVALID_CONFIG, "%s, %s.".formatted(ViewSettings.FILTER.name(), message));
         };
+    }
+
+    private boolean isCreator(String name) {
+        return image.level().includes(ClusterLevel.PROVENANCE)
+                && (name.equals(NewTopic.CREATOR) || name.equals(NewTopic.CREATOR_HOST));
     }
 
     /// Empty if the setting is missing or null.

@@ -168,6 +168,18 @@ public final class ClusterImage {
         return topics.views().ofSource(topic);
     }
 
+    public Provenance provenance() {
+        return topics.provenance();
+    }
+
+    /// True if every client has the same rights in both images; it may be false nevertheless. Takes no time.
+    @SuppressWarnings("ReferenceEquality") // images share these parts until they change
+    public boolean hasSameRights(ClusterImage other) {
+        return accessControl.acls() == other.accessControl.acls()
+                && topics.views() == other.topics.views()
+                && provenance() == other.provenance();
+    }
+
     /// Whether a topic with this id was deleted; only the last 10,000 deleted ids are kept.
     public boolean wasDeleted(Uuid id) {
         return topics.deletedIds().contains(id);

@@ -5,6 +5,7 @@ import io.millrace.metadata.image.MetadataRecord.AclRemoved;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
+import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenRemoved;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
@@ -24,6 +25,7 @@ import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
+import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.model.access.Acl;
@@ -56,6 +58,7 @@ final class ClusterImageBuilder {
     private @Nullable Map<Uuid, Acl> acls;
     private @Nullable Map<Uuid, DelegationToken> tokens;
     private ViewsImage views;
+    private Provenance provenance;
 
     /// Whether a record may have changed the contents.
     private boolean hasChanges;
@@ -70,6 +73,7 @@ final class ClusterImageBuilder {
         this.properties = before.properties();
         this.accessControl = before.accessControl();
         this.views = before.topicsImage().views();
+        this.provenance = before.provenance();
     }
 
     void add(MetadataRecord record) {
@@ -120,6 +124,15 @@ final class ClusterImageBuilder {
             case ViewDeleted(var id) -> {
                 check(views.find(id).isPresent(), "there is no view " + id);
                 views = views.without(id);
+                provenance = provenance.without(id);
+            }
+            case ViewCreatorSet(var id, var creator) -> {
+                check(views.find(id).isPresent(), "there is no view " + id);
+                provenance = provenance.with(id, creator);
+            }
+            case DeadLetterSourcesSet(var id, var sources) -> {
+                check(hasTopic(id), "there is no topic " + id);
+                provenance = provenance.with(id, sources);
             }
             case ConfigSet(var resource, var name, var value) ->
                 changeConfigs(resource, settings -> settings.put(name, value));
@@ -170,12 +183,12 @@ final class ClusterImageBuilder {
                 buildAccessControl());
     }
 
-    @SuppressWarnings("ReferenceEquality") // images share the views until one changes
+    @SuppressWarnings("ReferenceEquality") // images share the views and the provenance until they change
     private TopicsImage buildTopics() {
         var topics = changedTopics.isEmpty() && deletedIds.isEmpty()
                 ? before.topicsImage()
                 : before.topicsImage().with(buildChangedTopics(), deletedTopics.values(), deletedIds);
-        return views == topics.views() ? topics : topics.with(views);
+        return views == topics.views() && provenance == topics.provenance() ? topics : topics.with(views, provenance);
     }
 
     private AccessControlImage buildAccessControl() {
@@ -208,11 +221,13 @@ final class ClusterImageBuilder {
 
     private void createView(TopicView view) {
         checkNewName(view.name());
-        boolean hasSource = changedTopics.containsKey(view.source())
-                || existingTopic(view.source()).isPresent();
-        check(hasSource, "view " + view.name() + " has no source");
+        check(hasTopic(view.source()), "view " + view.name() + " has no source");
         check(views.find(view.id()).isEmpty(), "view id " + view.id() + " is already in use");
         views = views.with(view);
+    }
+
+    private boolean hasTopic(Uuid id) {
+        return changedTopics.containsKey(id) || existingTopic(id).isPresent();
     }
 
     private void deleteTopic(Uuid id) {
@@ -223,6 +238,8 @@ final class ClusterImageBuilder {
         createdNames.remove(name, id);
         existing.ifPresent(topic -> deletedTopics.put(id, topic));
         deletedIds.add(id);
+        provenance = provenance.without(id);
+        for (var view : views.ofSource(id)) provenance = provenance.without(view.id());
         views = views.withoutSource(id);
         removeConfigs(ConfigResource.topic(name));
     }

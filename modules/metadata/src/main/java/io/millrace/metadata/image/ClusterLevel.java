@@ -61,6 +61,9 @@ public enum ClusterLevel {
     /// Followers on full disks leave the ISR. Those of older releases would return to it at once.
     public static final ClusterLevel ISR_WITHOUT_FULL_DISKS = CONFIRMED_PARTITIONS;
 
+    /// The metadata has the [Provenance] of dead-letter topics and views. Older releases cannot read its records.
+    public static final ClusterLevel PROVENANCE = RECOVERY;
+
     /// The name of the feature in [ClusterProperties#features()].
     public static final String FEATURE = "millrace.version";
 

@@ -3,6 +3,7 @@ package io.millrace.metadata.image;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
+import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
@@ -16,6 +17,7 @@ import io.millrace.metadata.image.MetadataRecord.ScramSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
+import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -54,6 +56,10 @@ final class ImageRecords {
         image.views().stream()
                 .sorted(Comparator.comparing(TopicView::name))
                 .forEach(view -> records.add(new ViewCreated(view)));
+        sorted(image.provenance().viewCreators())
+                .forEach((id, creator) -> records.add(new ViewCreatorSet(id, creator)));
+        sorted(image.provenance().deadLetterTopics())
+                .forEach((id, sources) -> records.add(new DeadLetterSourcesSet(id, sources)));
         sorted(image.configMaps())
                 .forEach((resource, settings) ->
                         sorted(settings).forEach((name, value) -> records.add(new ConfigSet(resource, name, value))));

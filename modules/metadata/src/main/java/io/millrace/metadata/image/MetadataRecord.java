@@ -1,6 +1,7 @@
 package io.millrace.metadata.image;
 
 import io.millrace.model.access.Acl;
+import io.millrace.model.access.Client;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 
@@ -59,6 +60,12 @@ public sealed interface MetadataRecord {
 
     /// A view was deleted. The views of a deleted topic are deleted with it, without this record.
     record ViewDeleted(Uuid view) implements MetadataRecord {}
+
+    /// Who has created a view; see [Provenance#viewCreators].
+    record ViewCreatorSet(Uuid view, Client creator) implements MetadataRecord {}
+
+    /// A dead-letter topic has further sources; replaces its previous sources.
+    record DeadLetterSourcesSet(Uuid topic, DeadLetterSources sources) implements MetadataRecord {}
 
     record ConfigSet(ConfigResource resource, String name, String value) implements MetadataRecord {}
 

@@ -5,6 +5,7 @@ import io.millrace.metadata.image.MetadataRecord.AclRemoved;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
+import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenRemoved;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
@@ -24,8 +25,10 @@ import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
+import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
+import io.millrace.model.access.Client;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -37,7 +40,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 26;
+    private static final int LAST_TYPE = 28;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -227,6 +230,17 @@ public final class MetadataRecordCodec {
                 out.uuid(id);
                 yield 26;
             }
+            case ViewCreatorSet(var id, var creator) -> {
+                out.uuid(id);
+                out.text(creator.principal());
+                out.text(creator.host());
+                yield 27;
+            }
+            case DeadLetterSourcesSet(var id, var sources) -> {
+                out.uuid(id);
+                ProvenanceCodec.write(sources, out);
+                yield 28;
+            }
         };
     }
 
@@ -282,6 +296,8 @@ public final class MetadataRecordCodec {
             case 24 -> new DelegationTokenRemoved(in.uuid());
             case 25 -> new ViewCreated(ValueCodecs.view(in));
             case 26 -> new ViewDeleted(in.uuid());
+            case 27 -> new ViewCreatorSet(in.uuid(), new Client(in.text(), in.text()));
+            case 28 -> new DeadLetterSourcesSet(in.uuid(), ProvenanceCodec.sources(in));
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

@@ -15,6 +15,9 @@ public final class TopicNameRules {
     /// The records of all topics that are delivered later. Not a topic of Kafka.
     public static final String DELAYED_RECORDS = "__delayed_records";
 
+    /// The schemas of the registry. Not an internal topic: clients may write to it, as with Confluent's registry.
+    public static final String SCHEMAS = "_schemas";
+
     /// Kafka's name for its metadata log. No such topic exists here, and none can be created.
     public static final String CLUSTER_METADATA = "__cluster_metadata";
 

@@ -19,19 +19,26 @@ final class TopicsImage {
     /// delete.
     static final int MAX_DELETED_IDS = 10_000;
 
-    static final TopicsImage NONE = new TopicsImage(Map.of(), Map.of(), List.of(), ViewsImage.NONE);
+    static final TopicsImage NONE = new TopicsImage(Map.of(), Map.of(), List.of(), ViewsImage.NONE, Provenance.NONE);
 
     private final Map<Uuid, Topic> byId;
     private final Map<String, Topic> byName;
 
     private final List<Uuid> deletedIds;
     private final ViewsImage views;
+    private final Provenance provenance;
 
-    private TopicsImage(Map<Uuid, Topic> byId, Map<String, Topic> byName, List<Uuid> deletedIds, ViewsImage views) {
+    private TopicsImage(
+            Map<Uuid, Topic> byId,
+            Map<String, Topic> byName,
+            List<Uuid> deletedIds,
+            ViewsImage views,
+            Provenance provenance) {
         this.byId = byId;
         this.byName = byName;
         this.deletedIds = deletedIds;
         this.views = views;
+        this.provenance = provenance;
     }
 
     /// A copy with `changed` topics added or replaced by id, and `deleted` topics removed.
@@ -53,12 +60,17 @@ final class TopicsImage {
                 Collections.unmodifiableMap(ids),
                 Collections.unmodifiableMap(names),
                 withDeletedIds(newDeletedIds),
-                views);
+                views,
+                provenance);
     }
 
-    /// A copy with other views.
-    TopicsImage with(ViewsImage newViews) {
-        return new TopicsImage(byId, byName, deletedIds, newViews);
+    /// A copy with other views and another provenance.
+    TopicsImage with(ViewsImage newViews, Provenance newProvenance) {
+        return new TopicsImage(byId, byName, deletedIds, newViews, newProvenance);
+    }
+
+    Provenance provenance() {
+        return provenance;
     }
 
     ViewsImage views() {

@@ -1,13 +1,19 @@
 package io.millrace.metadata.quota;
 
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.QuotaEntity;
+import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.image.TopicPrefixes;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// How many bytes the topics with a common prefix may take on disk. Each partition counts once, however many
-/// replicas it has. While they take more, nothing can be produced to these topics.
+/// replicas it has. Their dead letters and delayed records count too. While they take more, nothing can be
+/// produced to these topics.
 public final class DiskQuota {
 
     /// The name of the limit. The entity is a [QuotaEntity#TOPIC_PREFIX].
@@ -26,6 +32,15 @@ public final class DiskQuota {
             if (prefix != null && limit != null) limits.put(prefix, limit.longValue());
         });
         return limits;
+    }
+
+    /// The prefixes for which a topic counts: those of its name, and for a dead-letter topic those of its sources.
+    public static Set<String> countingPrefixes(ClusterImage image, TopicPrefixes prefixes, Topic topic) {
+        if (topic.isInternal()) return Set.of();
+        var counting = new TreeSet<>(prefixes.of(topic.name()));
+        for (var source : image.provenance().deadLetterSources(topic.id()).chargedTopics())
+            counting.addAll(prefixes.of(source));
+        return counting;
     }
 
     /// The limit of one prefix in bytes, 0 if it has none.

@@ -3,7 +3,6 @@ package io.millrace.metadata.quota;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
-import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.TopicPrefixes;
 import io.millrace.model.InsertionOrdered;
 import io.millrace.model.PartitionId;
@@ -12,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 
 /// What the topics with a [DiskQuota] take on disk, as far as the nodes have reported it.
 ///
@@ -35,9 +35,10 @@ public record DiskUse(SortedMap<String, Long> byPrefix, Map<PartitionId, Long> s
         prefixes.all().forEach(prefix -> byPrefixNow.put(prefix, 0L));
         var sizesNow = new HashMap<PartitionId, Long>();
         for (var topic : image.topics()) {
-            if (TopicNameRules.isInternal(topic.name())) continue;
-            var counting = prefixes.of(topic.name());
+            var counting = DiskQuota.countingPrefixes(image, prefixes, topic);
             if (counting.isEmpty()) continue;
+            long delayed = delayedBytes(topic.id(), loads);
+            for (var prefix : prefixes.of(topic.name())) byPrefixNow.merge(prefix, delayed, Long::sum);
             for (int i = 0; i < topic.partitions().size(); i++) {
                 var id = new PartitionId(topic.id(), i);
                 long size = size(id, topic.partitions().get(i), loads);
@@ -46,6 +47,12 @@ public record DiskUse(SortedMap<String, Long> byPrefix, Map<PartitionId, Long> s
             }
         }
         return new DiskUse(byPrefixNow, sizesNow);
+    }
+
+    private static long delayedBytes(Uuid topic, Map<Integer, NodeLoad> loads) {
+        return loads.values().stream()
+                .mapToLong(load -> load.delayedBytes().getOrDefault(topic, 0L))
+                .sum();
     }
 
     /// That of the largest replica: the others may still be copying.

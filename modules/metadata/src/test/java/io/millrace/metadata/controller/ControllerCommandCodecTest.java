@@ -75,6 +75,7 @@ import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
+import io.millrace.metadata.controller.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.controller.TopicCommand.Assignment;
 import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
@@ -82,8 +83,10 @@ import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
 import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
 import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.controller.TopicCommand.ReportScannedDeadLetters;
 import io.millrace.metadata.controller.TopicCommand.TopicRef;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.PartitionState;
@@ -214,7 +217,14 @@ class ControllerCommandCodecTest {
                     ID, "User:ada", true, "User:bob", List.of("User:cleo"), new TokenLifetime(Long.MAX_VALUE, 1)),
             new RenewDelegationToken(ID, "User:ada", Long.MAX_VALUE),
             new ExpireDelegationToken(ID, "User:ada", -1),
-            new DeleteExpiredTokens());
+            new DeleteExpiredTokens(),
+            new AddDeadLetterSources("dlq.a", List.of(), null),
+            new AddDeadLetterSources(
+                    "dlq.a",
+                    List.of(new DeadLetterSource(DeadLetterSource.Kind.CONSUMED, "a", "orders", ID, "orders.eu")),
+                    new CreateTopics(
+                            List.of(TestController.topic("dlq.a", 1, 1)), new CreationDefaults(1, -1), 7, false)),
+            new ReportScannedDeadLetters(ID, 3, List.of("orders")));
 
     private static final List<ControllerResponse> RESPONSES = List.of(
             new Refused(Errors.NOT_CONTROLLER, "There is none."),

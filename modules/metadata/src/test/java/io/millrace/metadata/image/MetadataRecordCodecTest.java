@@ -9,6 +9,7 @@ import io.millrace.metadata.image.MetadataRecord.AclRemoved;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
+import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenRemoved;
 import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
@@ -28,11 +29,13 @@ import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
+import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.model.Seeds;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
+import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
@@ -135,7 +138,20 @@ class MetadataRecordCodecTest {
                     new ViewCreated(new TopicView("eu", ID, new Uuid(1, 2), TopicViewTest.filter("a = 'b'"))),
                     "19012b" + "01020304050607081112131415161718" + "026575" + "00000000000000010000000000000002"
                             + "0761203d20276227"),
-            Map.entry(new ViewDeleted(ID), "1a011001020304050607081112131415161718"));
+            Map.entry(new ViewDeleted(ID), "1a011001020304050607081112131415161718"),
+            Map.entry(
+                    new ViewCreatorSet(ID, new Client("U:a", "h")),
+                    "1b011601020304050607081112131415161718" + "03553a61" + "0168"),
+            Map.entry(
+                    new DeadLetterSourcesSet(
+                            ID,
+                            new DeadLetterSources(
+                                    true,
+                                    List.of(new DeadLetterSource(
+                                            DeadLetterSource.Kind.CLAIMED, "g", "t", new Uuid(1, 2), "v")),
+                                    List.of(1))),
+                    "1c012b01020304050607081112131415161718" + "0101" + "0201670174"
+                            + "00000000000000010000000000000002" + "0176" + "0102"));
 
     /// Encodings of earlier releases, and the records they decode to. Never change or remove a line.
     private static final List<Map.Entry<String, MetadataRecord>> FORMER = List.of(

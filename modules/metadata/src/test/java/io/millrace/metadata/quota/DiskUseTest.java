@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.DeadLetterSource;
+import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
@@ -66,5 +69,23 @@ class DiskUseTest {
         assertEquals(
                 Map.of("acme.", 3L, "acme.test.", 3L, "empty.", 0L),
                 before.after(deleted, PREFIXES, Map.of()).byPrefix());
+    }
+
+    @Test
+    void deadLettersCountOnceForEachPrefixOfTheirSources() {
+        var sources = List.of(
+                new DeadLetterSource(DeadLetterSource.Kind.CONSUMED, "g", "acme.orders", ORDERS, ""),
+                new DeadLetterSource(DeadLetterSource.Kind.CONSUMED, "g", "acme.test.orders", TEST_ORDERS, ""),
+                new DeadLetterSource(DeadLetterSource.Kind.CLAIMED, "", "empty.orders", new Uuid(9, 9), ""));
+        var record = new DeadLetterSourcesSet(OTHER, new DeadLetterSources(false, sources, List.of()));
+        var use = DiskUse.UNKNOWN.after(image.after(List.of(record), 2), PREFIXES, Map.of(1, load(100, 20, 3)));
+        assertEquals(Map.of("acme.", 1_000_123L, "acme.test.", 1_000_003L, "empty.", 0L), use.byPrefix());
+    }
+
+    @Test
+    void delayedRecordsCountForTheirTopic() {
+        var delaying = new NodeLoad(-1, -1, Map.of(), Map.of(ORDERS, 5_000L, OTHER, 7L));
+        var use = DiskUse.UNKNOWN.after(image, PREFIXES, Map.of(1, load(100, 20, 3), 3, delaying));
+        assertEquals(Map.of("acme.", 5_123L, "acme.test.", 3L, "empty.", 0L), use.byPrefix());
     }
 }

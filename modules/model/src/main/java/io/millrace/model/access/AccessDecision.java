@@ -5,6 +5,11 @@ public sealed interface AccessDecision {
 
     boolean isAllowed();
 
+    /// Whether an ACL denies it, which counts more than every right.
+    default boolean isDenial() {
+        return this instanceof ByAcl && !isAllowed();
+    }
+
     /// The user is in `super.users`.
     record SuperUser() implements AccessDecision {
 
@@ -34,4 +39,9 @@ public sealed interface AccessDecision {
 
     /// There are no ACLs for the resource at all, so `allow.everyone.if.no.acl.found` decides.
     record NoAclForResource(boolean isAllowed) implements AccessDecision {}
+
+    /// The resource has data of other resources, and the rights for those decide.
+    ///
+    /// @param reason for people
+    record Derived(boolean isAllowed, String reason) implements AccessDecision {}
 }

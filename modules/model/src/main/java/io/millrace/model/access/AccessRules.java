@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Decides what clients may do, as Kafka's StandardAuthorizer does: super users may do everything, then ACLs that
 /// deny count before those that allow, and what no ACL allows is denied.
@@ -16,6 +17,8 @@ import java.util.Set;
 /// @param superUsers               principals that may do everything, such as `User:admin`
 /// @param allowsResourcesWithoutAcl whether everybody may use resources for which there is no ACL at all
 public record AccessRules(Set<String> superUsers, boolean allowsResourcesWithoutAcl) {
+
+    private static final String UNUSED_NAME = "\0";
 
     public AccessRules {
         superUsers = InsertionOrdered.copyOf(superUsers);
@@ -49,6 +52,17 @@ public record AccessRules(Set<String> superUsers, boolean allowsResourcesWithout
                 .anyMatch(
                         client -> decide(acls, client, Operation.ALTER, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME)
                                 .isAllowed());
+    }
+
+    /// Whether `client` may do `operation` with every resource of this type, whatever its name.
+    public boolean isAllowedForAll(AclSet acls, Client client, Operation operation, ResourceType type) {
+        // Names with the same ACLs have the same decision, so one name for each pattern stands for all.
+        var names = acls.ofType(type).stream()
+                .map(Acl::resources)
+                .map(pattern -> pattern.isPrefix() ? pattern.name() + UNUSED_NAME : pattern.name());
+        return Stream.concat(Stream.of(UNUSED_NAME), names)
+                .distinct()
+                .allMatch(name -> decide(acls, client, operation, type, name).isAllowed());
     }
 
     /// Whether there may be a resource of this type with which `client` may do `operation`.

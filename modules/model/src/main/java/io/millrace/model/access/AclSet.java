@@ -97,6 +97,19 @@ public final class AclSet {
         return index == null ? List.of() : Collections.unmodifiableList(index.all);
     }
 
+    /// Whether an ACL denies `client` this operation for some resource of this type.
+    public boolean deniesAny(Client client, Operation operation, ResourceType type) {
+        return ofType(type).stream().anyMatch(acl -> !acl.isAllowing() && acl.appliesTo(client, operation));
+    }
+
+    /// Whether an ACL for just this resource, not for a prefix or for all, allows `client` this operation.
+    public boolean allowsByName(Client client, Operation operation, ResourceType type, String name) {
+        var pattern = ResourcePattern.of(type, name);
+        return matching(type, name).stream()
+                .anyMatch(
+                        acl -> acl.resources().equals(pattern) && acl.isAllowing() && acl.appliesTo(client, operation));
+    }
+
     /// The prefix of a tenant: a user that may do everything with the topics, groups and transactional ids whose
     /// names begin with it. Empty for other users; the first one if there are several.
     public Optional<String> tenantPrefix(String principal) {

@@ -17,10 +17,12 @@ import io.millrace.model.access.AccessRules;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
 import io.millrace.queue.delay.DelayRuntime;
+import io.millrace.queue.sharestate.DeadLetterScans;
 import io.millrace.queue.sharestate.ShareCoordinator;
 import io.millrace.quorum.BalanceContext;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.CompactionScheduler;
+import io.millrace.replica.PerShard;
 import io.millrace.replica.ScrubScheduler;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
@@ -121,11 +123,13 @@ public record BrokerRuntime(
                 config.idGenerator()));
         var handler = new KafkaFrameHandler(apis, shards, context.clock(), context.metrics());
         shards.setLocalClient(handler::localClient);
+        var deadLetterScans = new PerShard<>(shards, shard -> new DeadLetterScans(shard, shards, context, quorum));
         PartitionTasks.followMetadata(shards, quorum, (shard, before) -> {
             groups.onMetadataUpdate(shard, before);
             transactions.onMetadataUpdate(shard);
             shares.onMetadataUpdate(shard);
             delays.onMetadataUpdate(shard);
+            deadLetterScans.of(shard).onMetadataUpdate();
         });
         PartitionTasks.startRetention(shards, config.retentionCheckInterval());
         PartitionTasks.startIdleFlush(shards);

@@ -6,6 +6,7 @@ import io.millrace.metadata.balance.PartitionLoad;
 import io.millrace.model.Clock;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
+import io.millrace.queue.delay.DelayedAppends;
 import io.millrace.quorum.BalanceContext;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 
 /// Measures what the replicas of this node cost: their sizes, and the traffic of those that it leads.
 final class ReplicaLoads implements BalanceContext.LoadMeter {
@@ -31,19 +33,22 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
     @Override
     public void measure(Executor loop, Consumer<NodeLoad> callback) {
         var partitions = new HashMap<PartitionId, PartitionLoad>();
+        var delayedBytes = new HashMap<Uuid, Long>();
         int[] remaining = {shards.size()};
         for (var shard : shards) {
             Shards.execute(shard.shard, () -> {
                 var loads = shard.measure();
+                var delayed = shard.delayedBytes();
                 loop.execute(() -> {
                     partitions.putAll(loads);
-                    if (--remaining[0] == 0) callback.accept(nodeLoad(partitions));
+                    delayed.forEach((topic, bytes) -> delayedBytes.merge(topic, bytes, Long::sum));
+                    if (--remaining[0] == 0) callback.accept(nodeLoad(partitions, delayedBytes));
                 });
             });
         }
     }
 
-    private NodeLoad nodeLoad(Map<PartitionId, PartitionLoad> partitions) {
+    private NodeLoad nodeLoad(Map<PartitionId, PartitionLoad> partitions, Map<Uuid, Long> delayedBytes) {
         long totalBytes = 0;
         long spareBytes = 0;
         for (var directory : logDirectories.all()) {
@@ -51,7 +56,7 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
             totalBytes += directory.space().totalBytes();
             spareBytes += directory.space().spareBytes();
         }
-        return new NodeLoad(totalBytes, spareBytes, partitions);
+        return new NodeLoad(totalBytes, spareBytes, partitions, delayedBytes);
     }
 
     /// The partitions of one event loop. Runs on that loop.
@@ -82,6 +87,14 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
                         new PartitionLoad(partition.metrics().sizeBytes(), led, !partition.takesRecords()));
             }
             return loads;
+        }
+
+        Map<Uuid, Long> delayedBytes() {
+            var byTopic = new HashMap<Uuid, Long>();
+            for (var partition : shard.partitions())
+                DelayedAppends.waitingBytes(partition)
+                        .forEach((topic, bytes) -> byTopic.merge(topic, bytes, Long::sum));
+            return byTopic;
         }
 
         private void updateRates(long periodNs) {

@@ -20,9 +20,11 @@ import io.millrace.request.RecordRangeReader.Chunk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -331,6 +333,7 @@ final class DelayQueue {
         if (confirmed != null) append(confirmed);
         schedule.endDeleted((target, index) -> writer.isDeleted(shard, target, index))
                 .forEach(this::append);
+        schedule.dropDeleted((target, index) -> writer.isDeleted(shard, target, index), nowMs);
         move(schedule.nextToMove(nowMs));
         long end = schedule.deletableEnd(nowMs);
         isFull = schedule.isFull();
@@ -355,6 +358,11 @@ final class DelayQueue {
     /// How many records wait.
     long waiting() {
         return waiting;
+    }
+
+    /// See [DelaySchedule#waitingBytes].
+    Map<Uuid, Long> waitingBytes() {
+        return schedule.waitingBytes();
     }
 
     /// For how long the first record has been due.

@@ -10,6 +10,7 @@ import io.millrace.replica.Shards;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.coordinator.BrokerClients;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
@@ -43,7 +44,7 @@ public final class DelayRuntime {
                 storeClients::of,
                 batches,
                 context.clock(),
-                this::isFull);
+                this::findQueue);
         context.metrics()
                 .gauge(
                         "millrace_delayed_records",
@@ -71,10 +72,9 @@ public final class DelayRuntime {
                 .mapToLong(value);
     }
 
-    private boolean isFull(PartitionId log) {
+    private Optional<DelayQueue> findQueue(PartitionId log) {
         var owner = shards.owner(log.topicId(), log.index());
-        var queue = queues.of(owner).find(log);
-        return queue != null && queue.isFull();
+        return Optional.ofNullable(queues.of(owner).find(log));
     }
 
     /// Starts the queues of partitions that this node leads now. Called on the shard's loop after the shard has applied

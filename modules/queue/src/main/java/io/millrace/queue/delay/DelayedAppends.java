@@ -17,12 +17,14 @@ import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.replica.TopicConfig;
 import io.millrace.replica.TransactionEnd;
+import io.millrace.sim.host.Host;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,14 @@ public final class DelayedAppends implements PartitionExtension {
     /// The extension of this partition.
     public static DelayedAppends of(Partition partition) {
         return partition.extension(DelayedAppends.class);
+    }
+
+    /// The size of the delayed records that wait in a partition, by the id of their topic. Empty unless it is a
+    /// partition of `__delayed_records` that this node leads.
+    public static Map<Uuid, Long> waitingBytes(Partition partition) {
+        return partition.topic().equals(TopicNameRules.DELAYED_RECORDS)
+                ? of(partition).delayedRecords.waitingBytes(partition.id())
+                : Map.of();
     }
 
     @Override
@@ -247,7 +257,8 @@ public final class DelayedAppends implements PartitionExtension {
         // where records wait, their timestamp is the time at which they are due
         if (host.config().isLogAppendTime() && !isWaiting)
             batch.setLogAppendTime(context.clock().wallMs());
-        return host.appendInOrder(batch, options, release, false);
+        // Records that are due count for the disk quota already. If they were refused, it would stay exceeded.
+        return host.appendInOrder(batch, options, release, !isWaiting);
     }
 
     private static Promise<AppendResult> refused(Refused refusal, Runnable release) {

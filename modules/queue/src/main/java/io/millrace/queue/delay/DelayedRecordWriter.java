@@ -17,8 +17,10 @@ import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.request.coordinator.LeaderAppends;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Stores delayed records in `__delayed_records`, which it creates when it is needed for the first time. All
@@ -29,26 +31,31 @@ final class DelayedRecordWriter implements DelayedRecords {
     private final Function<Shard, BrokerClients> clients;
     private final DelayBatches batches;
     private final Clock clock;
-    private final Predicate<PartitionId> isFull;
+    private final Function<PartitionId, Optional<DelayQueue>> queues;
 
     /// @param clients returns the clients of a shard's event loop
-    /// @param isFull  whether a partition of `__delayed_records` takes no more records
+    /// @param queues  returns the queue of a partition of `__delayed_records`, if this node runs it
     DelayedRecordWriter(
             AutoTopicCreator topicCreator,
             Function<Shard, BrokerClients> clients,
             DelayBatches batches,
             Clock clock,
-            Predicate<PartitionId> isFull) {
+            Function<PartitionId, Optional<DelayQueue>> queues) {
         this.topicCreator = topicCreator;
         this.clients = clients;
         this.batches = batches;
         this.clock = clock;
-        this.isFull = isFull;
+        this.queues = queues;
     }
 
     @Override
     public boolean isFull(PartitionId log) {
-        return isFull.test(log);
+        return queues.apply(log).filter(DelayQueue::isFull).isPresent();
+    }
+
+    @Override
+    public Map<Uuid, Long> waitingBytes(PartitionId log) {
+        return queues.apply(log).map(DelayQueue::waitingBytes).orElse(Map.of());
     }
 
     @Override

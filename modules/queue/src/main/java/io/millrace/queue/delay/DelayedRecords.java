@@ -7,6 +7,8 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.Shard;
 import io.millrace.replica.TransactionEnd;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Keeps the records that are delivered later, until they are due. Promises complete on the loop of the caller.
@@ -29,4 +31,8 @@ interface DelayedRecords {
     /// Whether a partition of `__delayed_records` that this node leads takes no more records for now. On the loop of
     /// that partition.
     boolean isFull(PartitionId log);
+
+    /// The size of the records that wait in such a partition, by the id of their topic; empty if another node
+    /// leads it. On the loop of that partition.
+    Map<Uuid, Long> waitingBytes(PartitionId log);
 }

@@ -1,6 +1,5 @@
 package io.millrace.queue.sharestate;
 
-import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.ServerSettings;
@@ -9,38 +8,33 @@ import io.millrace.metadata.controller.AccessCommand.CreateAcls;
 import io.millrace.metadata.controller.AccessCommand.NewAcl;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
-import io.millrace.model.access.AccessRules;
-import io.millrace.model.access.Acl;
-import io.millrace.model.access.Client;
-import io.millrace.model.access.Operation;
-import io.millrace.model.access.ResourcePattern;
-import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.MetadataBarrier;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Finds the dead-letter topic of a share group, and creates it when it is needed for the first time.
+/// Finds the dead-letter topic of a share group, and creates it when it is needed for the first time. Before a
+/// topic gets dead letters, the metadata says where they are from: who may read them follows from that.
 public final class DeadLetterTopics {
 
     /// A dead letter is larger than its record, by the headers that tell where it is from.
     private static final int MAX_HEADER_BYTES = 64 << 10;
-
-    private static final AccessRules CLOSED = new AccessRules(Set.of(), false);
 
     /// What a group's records are sent to.
     sealed interface Target {
@@ -86,9 +80,15 @@ public final class DeadLetterTopics {
         var settings = existing.isPresent() ? configs.topicValues(image, name) : null;
         var refusal = DeadLetterSettings.refusal(name, settings, server);
         if (refusal.isPresent()) return refused(refusal.get());
-        return existing.isPresent()
-                ? Promise.completed(new Target.Ready(existing.get()))
-                : create(caller, name, group, source, consumed);
+        if (TopicNameRules.validate(name).isPresent() || TopicNameRules.isInternal(name))
+            return refused("'%s' is not a valid name".formatted(name));
+        var creation = existing.isPresent() ? null : creation(image, name, source);
+        if (image.level().includes(ClusterLevel.PROVENANCE))
+            return addSources(
+                    caller, new AddDeadLetterSources(name, DeadLetterSource.of(image, group, consumed), creation));
+        return creation == null
+                ? Promise.completed(new Target.Ready(existing.orElseThrow()))
+                : createWithAcls(caller, creation, group, consumed);
     }
 
     /// Whether dead letters contain the whole record.
@@ -106,12 +106,32 @@ public final class DeadLetterTopics {
         return Promise.completed(new Target.Refused(Errors.POLICY_VIOLATION, reason));
     }
 
-    /// Creates the topic with the replication factor of `source`. Users get the rights that they have for what the
-    /// group consumes, before the first record is there.
-    private Promise<Target> create(Shard caller, String name, String group, Topic source, Topic consumed) {
-        if (TopicNameRules.validate(name).isPresent() || TopicNameRules.isInternal(name))
-            return refused("'%s' is not a valid name".formatted(name));
-        var image = caller.image();
+    private Promise<Target> addSources(Shard caller, AddDeadLetterSources command) {
+        var prepared = withSources(caller.image(), command);
+        if (prepared.isPresent()) return Promise.completed(prepared.get());
+        return quorum.submit(command, caller.loop())
+                .flatMap(response -> barrier.whenApplied(caller)
+                        .map(_ -> withSources(caller.image(), command).orElseGet(() -> refusal(response))));
+    }
+
+    /// Empty until the topic exists with all sources.
+    private static Optional<Target> withSources(ClusterImage image, AddDeadLetterSources command) {
+        return image.topic(command.topic())
+                .filter(topic -> {
+                    var known = image.provenance().deadLetterSources(topic.id());
+                    return known.with(command.sources(), image).equals(known);
+                })
+                .map(Target.Ready::new);
+    }
+
+    private static Target refusal(ControllerResponse response) {
+        return response instanceof ControllerResponse.Refused(var code, var message)
+                ? new Target.Refused(code, message)
+                : new Target.Refused(Errors.LEADER_NOT_AVAILABLE, "the topic has changed meanwhile");
+    }
+
+    /// The topic gets the replication factor of `source`.
+    private CreateTopics creation(ClusterImage image, String name, Topic source) {
         var server = configs.serverValues(image);
         long maxBytes = configs.topicValues(image, source.name()).get(TopicSettings.MAX_MESSAGE_BYTES);
         var settings = List.of(
@@ -124,13 +144,22 @@ public final class DeadLetterTopics {
         var topic = new NewTopic(name, newIds.get(), -1, replicas > 0 ? replicas : -1, List.of(), settings);
         var defaults = new CreationDefaults(
                 server.get(ServerSettings.NUM_PARTITIONS), server.get(ServerSettings.REPLICATION_FACTOR));
-        return copyAcls(caller, consumed.name(), group, name)
-                .flatMap(copied -> copied instanceof ControllerResponse.Refused
+        return new CreateTopics(List.of(topic), defaults, image.topics().size(), false);
+    }
+
+    /// While nodes of an older release may run: they know no rights but ACLs.
+    private Promise<Target> createWithAcls(Shard caller, CreateTopics creation, String group, Topic consumed) {
+        var name = creation.topics().getFirst().name();
+        var image = caller.image();
+        var copies = DeadLetterAcls.copy(image, configs.serverValues(image), consumed.name(), group, name).stream()
+                .map(acl -> new NewAcl(newIds.get(), acl))
+                .toList();
+        Promise<ControllerResponse> copying = copies.isEmpty()
+                ? Promise.completed(new ControllerResponse.Done())
+                : quorum.submit(new CreateAcls(copies), caller.loop());
+        return copying.flatMap(copied -> copied instanceof ControllerResponse.Refused
                         ? Promise.completed(copied)
-                        : quorum.submit(
-                                new CreateTopics(
-                                        List.of(topic), defaults, image.topics().size(), false),
-                                caller.loop()))
+                        : quorum.submit(creation, caller.loop()))
                 .flatMap(response -> {
                     var code = response instanceof ControllerResponse.TopicsCreated(var created)
                             ? created.getFirst().code()
@@ -147,32 +176,5 @@ public final class DeadLetterTopics {
                 : new Target.Refused(
                         code == Errors.NONE ? Errors.LEADER_NOT_AVAILABLE : code,
                         "topic %s could not be created: %s".formatted(name, code.message()));
-    }
-
-    /// Copies the rights that users have for what the group consumes. The topic also gets records of the group's other
-    /// topics,
-    /// so users who may not consume as this group may only see that it exists, and not read it. Without any ACL, it
-    /// could be open to everybody.
-    private Promise<ControllerResponse> copyAcls(Shard caller, String consumed, String group, String target) {
-        var image = caller.image();
-        var acls = image.accessControl().acls();
-        var rules = Objects.requireNonNullElse(AccessSettings.rules(configs.serverValues(image)), CLOSED);
-        var pattern = ResourcePattern.of(ResourceType.TOPIC, target);
-        var copies = acls.matching(ResourceType.TOPIC, consumed).stream()
-                .filter(acl -> !acl.resources().matches(ResourceType.TOPIC, target))
-                .map(acl -> {
-                    var user = new Client(acl.principal(), acl.host());
-                    boolean isFull = !acl.isAllowing()
-                            || rules.decide(acls, user, Operation.READ, ResourceType.GROUP, group)
-                                    .isAllowed();
-                    var operation = isFull ? acl.operation() : Operation.DESCRIBE;
-                    return new Acl(pattern, acl.principal(), acl.host(), operation, acl.permission());
-                })
-                .distinct()
-                .map(acl -> new NewAcl(newIds.get(), acl))
-                .toList();
-        return copies.isEmpty()
-                ? Promise.completed(new ControllerResponse.Done())
-                : quorum.submit(new CreateAcls(copies), caller.loop());
     }
 }

@@ -240,7 +240,7 @@ final class DeadLetterWriter implements DeadLetters {
         }
 
         private Promise<Errors> send(ByteBuffer batch) {
-            return LeaderAppends.append(
+            return LeaderAppends.appendWithSameMetadata(
                     brokers.apply(owner), owner, new PartitionId(target.id(), targetPartition), targetPartition, batch);
         }
 

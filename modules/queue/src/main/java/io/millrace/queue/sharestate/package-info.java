@@ -7,6 +7,8 @@
 /// - **Clients** [RemoteShareStateStore] sends the requests with a [ShareStateClient] for each event loop;
 ///   [ShareStateWrites] combines writes.
 /// - **Dead letters** [DeadLetters] copies records that could not be processed to another topic.
+///   [DeadLetterTopics] notes their sources in the metadata first; [DeadLetterScans] finds those of earlier
+///   releases.
 ///
 /// Read [ShareStateStore] first. The rules are in `io.millrace.coordinator.sharestate`, not here.
 @NullMarked

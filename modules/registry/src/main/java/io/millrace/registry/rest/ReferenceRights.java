@@ -4,13 +4,13 @@ import io.millrace.registry.schema.SchemaReference;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.SchemaVersion;
 import io.millrace.registry.state.SubjectName;
-/// The rights for the schemas that a schema refers to. Whatever resolves the references shows their contents, so
-/// it needs the right to read each of them at that moment, also those that they refer to themselves.
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
+/// The rights for the schemas that a schema refers to. Whatever resolves the references shows their contents, so
+/// it needs the right to read each of them at that moment, also those that they refer to themselves.
 public final class ReferenceRights {
 
     private ReferenceRights() {}

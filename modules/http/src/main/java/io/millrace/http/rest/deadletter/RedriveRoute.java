@@ -2,6 +2,7 @@ package io.millrace.http.rest.deadletter;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
 import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterOrigin;
 import io.millrace.client.deadletter.DeadLetterSelection;
@@ -19,13 +20,18 @@ import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonFields;
 import io.millrace.model.record.LogRecord;
+import io.millrace.wire.RedriveCheckField;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +41,10 @@ public final class RedriveRoute {
 
     private static final String EXAMPLE = "for example {\"reason\": \"timeout\", \"dry_run\": true}";
     private static final long BYTES_PER_TRANSACTION = 4 << 20;
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(10);
 
     /// What to send.
-    private record Wanted(DeadLetterSelection selection, long max, boolean isPreview) {
+    private record Wanted(DeadLetterSelection selection, long max, boolean trustsHeaders, boolean isPreview) {
 
         private static Wanted read(JsonFields<Problem> json) throws Problem {
             String reason = null;
@@ -45,6 +52,7 @@ public final class RedriveRoute {
             String group = null;
             long beforeMs = Long.MAX_VALUE;
             long max = Long.MAX_VALUE;
+            boolean trustsHeaders = false;
             boolean isPreview = false;
             for (var name = json.nextField(); name != null; name = json.nextField()) {
                 switch (name) {
@@ -53,11 +61,13 @@ public final class RedriveRoute {
                     case "group" -> group = json.text();
                     case "until" -> beforeMs = RequestTime.parse("until", json.scalar());
                     case "max" -> max = json.number(Long.MAX_VALUE);
+                    case "trust_headers" -> trustsHeaders = json.flag();
                     case "dry_run" -> isPreview = json.flag();
                     default -> throw json.unknownField();
                 }
             }
-            return new Wanted(new DeadLetterSelection(reason, source, group, beforeMs), max, isPreview);
+            if (trustsHeaders && source == null) throw json.invalid("trust_headers needs the source to trust");
+            return new Wanted(new DeadLetterSelection(reason, source, group, beforeMs), max, trustsHeaders, isPreview);
         }
     }
 
@@ -137,8 +147,14 @@ public final class RedriveRoute {
                     .field("duplicates", result.duplicates())
                     .field("without_source", result.withoutSource())
                     .field("without_content", result.withoutContent())
-                    .field("more", result.hasMore() || !isComplete)
-                    .endObject();
+                    .startArray("unconfirmed");
+            result.unconfirmed()
+                    .forEach((name, left) -> out.startObject()
+                            .field("name", name)
+                            .field("messages", left.records())
+                            .field("reason", left.reason())
+                            .endObject());
+            out.endArray().field("more", result.hasMore() || !isComplete).endObject();
         });
     }
 
@@ -148,8 +164,20 @@ public final class RedriveRoute {
         var candidate = redrive.next(letter);
         if (candidate == null) return null;
         int partitions = partitionCount(candidate.origin().topic());
+        if (partitions > 0 && !wanted.trustsHeaders() && !redrive.isConfirmed(candidate, this::obstacle)) return null;
         var found = candidate.isAtSource(partitions) ? read(candidate.origin()) : null;
         return redrive.complete(candidate, partitions, found);
+    }
+
+    private Optional<String> obstacle(String source) throws UnansweredException, InterruptedException {
+        var request = RedriveCheckField.newRequest(topic, source);
+        return RedriveCheckField.obstacle(kafka.send(
+                kafka.nodeId(),
+                ApiKeys.METADATA,
+                RedriveCheckField.VERSION,
+                request,
+                MetadataResponseData.class,
+                CHECK_TIMEOUT));
     }
 
     private int partitionCount(String source) {

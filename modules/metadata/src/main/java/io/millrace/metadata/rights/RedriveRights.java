@@ -1,0 +1,63 @@
+package io.millrace.metadata.rights;
+
+import static io.millrace.model.access.Operation.WRITE;
+import static io.millrace.model.access.ResourceType.TOPIC;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.DeadLetterSource;
+import io.millrace.metadata.image.DeadLetterSources;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.access.AccessRules;
+import io.millrace.model.access.Acl;
+import io.millrace.model.access.Client;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+
+/// Decides whether dead letters may go to the topic that their headers name. Whoever may write to a dead-letter
+/// topic chooses those headers, and a redrive writes with the rights of somebody else.
+public final class RedriveRights {
+
+    private RedriveRights() {}
+
+    /// Why dead letters that name `source` may be forged; empty if forging them gains nothing.
+    public static Optional<String> obstacle(AccessRules rules, ClusterImage image, String deadLetters, String source) {
+        var known = image.topic(deadLetters)
+                .map(topic -> image.provenance().deadLetterSources(topic.id()))
+                .orElse(DeadLetterSources.NONE);
+        var id = image.topic(source).map(Topic::id).orElse(Uuid.ZERO_UUID);
+        boolean isSource = known.all().stream()
+                .anyMatch(each -> each.kind() != DeadLetterSource.Kind.CLAIMED
+                        && each.topicId().equals(id));
+        if (known.isAutomatic() && !isSource)
+            return Optional.of(
+                    "the cluster has not put records of this topic %s into %s".formatted(source, deadLetters));
+        boolean canBeForged = clients(image, deadLetters, source).stream()
+                .map(client -> new EffectiveRights(rules, image, client))
+                .anyMatch(rights -> rights.decide(WRITE, TOPIC, deadLetters).isAllowed()
+                        && !rights.decide(WRITE, TOPIC, source).isAllowed());
+        return canBeForged
+                ? Optional.of("somebody may write to %s who may not write to %s".formatted(deadLetters, source))
+                : Optional.empty();
+    }
+
+    /// One client for each combination of the ACLs of both topics. [Acl#ANYONE] stands for the users that no ACL
+    /// names, and [Acl#ANY_HOST] for such addresses.
+    private static Set<Client> clients(ClusterImage image, String deadLetters, String source) {
+        var all = image.accessControl().acls();
+        var acls = new ArrayList<>(all.matching(TOPIC, deadLetters));
+        acls.addAll(all.matching(TOPIC, source));
+        var commonHosts = new TreeSet<>(List.of(Acl.ANY_HOST));
+        for (var acl : acls) if (acl.principal().equals(Acl.ANYONE)) commonHosts.add(acl.host());
+        var clients = new LinkedHashSet<>(List.of(new Client(Acl.ANYONE, Acl.ANY_HOST)));
+        for (var acl : acls) {
+            clients.add(new Client(acl.principal(), acl.host()));
+            for (var host : commonHosts) clients.add(new Client(acl.principal(), host));
+        }
+        return clients;
+    }
+}

@@ -1,0 +1,146 @@
+package io.millrace.queue.sharestate;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.TopicCommand.ReportScannedDeadLetters;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
+import io.millrace.model.record.LogRecord;
+import io.millrace.quorum.Quorum;
+import io.millrace.replica.Partition;
+import io.millrace.replica.Shard;
+import io.millrace.replica.ShardContext;
+import io.millrace.replica.Shards;
+import io.millrace.request.ColdReads;
+import io.millrace.request.FileTaskRunner;
+import io.millrace.request.RecordRangeReader;
+import io.millrace.request.RecordRangeReader.Chunk;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds the sources of dead letters that were written before the metadata had them, by an older release. The
+/// leader reads each such partition once, and reports the topics that the headers name. Belongs to one event loop,
+/// and reads one partition at a time.
+public final class DeadLetterScans {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetterScans.class);
+
+    private static final long READ_BYTES = 1 << 20;
+    private static final long RETRY_DELAY_NS = 1_000_000_000;
+
+    private final Shard shard;
+    private final Shards shards;
+    private final int nodeId;
+    private final Quorum quorum;
+    private final RecordRangeReader reader;
+
+    /// The partitions to read, the next one first.
+    private final SequencedSet<PartitionId> pending = new LinkedHashSet<>();
+
+    private boolean isRunning;
+
+    public DeadLetterScans(Shard shard, Shards shards, ShardContext context, Quorum quorum) {
+        this.shard = shard;
+        this.shards = shards;
+        this.nodeId = context.nodeId();
+        this.quorum = quorum;
+        this.reader = new RecordRangeReader(context.codecs().reader(), new ColdReads(FileTaskRunner.of(context)));
+    }
+
+    /// Called after the shard has applied a new metadata image.
+    public void onMetadataUpdate() {
+        var image = shard.image();
+        if (!image.level().includes(ClusterLevel.PROVENANCE)) return;
+        for (var resource : image.configuredResources()) {
+            var setting = image.config(resource).get(TopicSettings.DEAD_LETTER_QUEUE.name());
+            if (setting == null || !TopicSettings.DEAD_LETTER_QUEUE.parse(setting)) continue;
+            for (var id : shards.partitionsOf(shard, resource.name())) if (isDue(id)) pending.add(id);
+        }
+        if (!isRunning) scanNext();
+    }
+
+    private boolean isDue(PartitionId id) {
+        var image = shard.image();
+        return image.provenance().deadLetterSources(id.topicId()).needsScan(id.index())
+                && image.partition(id).filter(state -> state.leader() == nodeId).isPresent();
+    }
+
+    /// A partition stays pending until the metadata says that it was read, so whatever fails is repeated.
+    private void scanNext() {
+        pending.removeIf(id -> !isDue(id));
+        isRunning = !pending.isEmpty();
+        if (!isRunning) return;
+        var id = pending.getFirst();
+        pending.addLast(id);
+        shard.find(id.topicId(), id.index()).thenAccept(found -> {
+            if (found instanceof Shard.LookupResult.Local(var partition)
+                    && partition.isLeader()
+                    && partition.hasAllCommittedRecords())
+                read(partition, partition.logStartOffset(), partition.highWatermark(), new TreeSet<>());
+            else retryLater();
+        });
+    }
+
+    private void read(Partition partition, long offset, long end, Set<String> claimed) {
+        if (offset >= end) {
+            report(partition, claimed);
+            return;
+        }
+        reader.read(shard, partition, new OffsetRange(offset, end), _ -> true, READ_BYTES)
+                .thenAccept(chunk -> {
+                    switch (chunk) {
+                        case Chunk.Records(var letters, long next) -> {
+                            for (var letter : letters) claimedSource(letter).ifPresent(claimed::add);
+                            Shards.execute(shard, () -> read(partition, next, end, claimed));
+                        }
+                        case Chunk.Failed(var code)
+                        when code == Errors.CORRUPT_MESSAGE -> {
+                            long next = Math.max(offset + 1, reader.endOfBatch(partition, offset));
+                            Shards.execute(shard, () -> read(partition, next, end, claimed));
+                        }
+                        case Chunk.Failed _ -> retryLater();
+                    }
+                });
+    }
+
+    /// The last header is that of the node; earlier ones belong to the record. Only topics that exist count, which
+    /// also limits the number of names.
+    private Optional<String> claimedSource(LogRecord letter) {
+        return letter.headers().reversed().stream()
+                .filter(header -> header.key().equals(DeadLetterWriter.TOPIC_HEADER))
+                .findFirst()
+                .flatMap(header -> Optional.ofNullable(header.value()))
+                .flatMap(name ->
+                        shard.image().topic(UTF_8.decode(name.duplicate()).toString()))
+                .map(Topic::name);
+    }
+
+    private void report(Partition partition, Set<String> claimed) {
+        var id = partition.id();
+        var command = new ReportScannedDeadLetters(id.topicId(), id.index(), List.copyOf(claimed));
+        quorum.submit(command, shard.loop()).thenAccept(response -> {
+            if (!(response instanceof ControllerResponse.Done)) {
+                retryLater();
+                return;
+            }
+            if (!claimed.isEmpty())
+                LOG.info("{} has dead letters of {}: its readers need the right to read those too", partition, claimed);
+            shard.whenImageAt(quorum.image().index()).thenAccept(_ -> Shards.execute(shard, this::scanNext));
+        });
+    }
+
+    private void retryLater() {
+        shard.loop().schedule(RETRY_DELAY_NS, this::scanNext);
+    }
+}
