@@ -39,8 +39,9 @@ public record MissingRights(Operation operation, String topic) {
             case TransactionalIdAuthorizationException _ -> right(user, ResourceType.TRANSACTIONAL_ID, "ID");
             default -> null;
         };
-        var command = right == null ? "" : right.command();
-        return command.isEmpty() ? null : "an administrator grants the right with: " + command;
+        if (right == null || right.command().isEmpty()) return null;
+        var sources = right.isForCopies() ? "the user must be allowed to read the sources of its records, too; " : "";
+        return sources + "an administrator grants the right with: " + right.command();
     }
 
     private MissingRight right(String user, ResourceType type, String name) {

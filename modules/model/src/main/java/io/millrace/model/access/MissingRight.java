@@ -33,12 +33,21 @@ public record MissingRight(String principal, Operation operation, ResourceType t
     /// What is missing, and the command that grants it.
     public String message() {
         var command = command();
-        return "%s needs the right to %s %s%s"
+        return "%s needs the right to %s %s%s%s"
                 .formatted(
                         principal,
                         operation,
                         ResourcePattern.of(type, name),
+                        isForCopies() ? ", and the sources of its records" : "",
                         command.isEmpty() ? "" : "; an administrator grants it with: " + command);
+    }
+
+    /// Whether this is about reading a topic whose name says that it has copies of records. Then an ACL for the
+    /// topic may not be enough.
+    public boolean isForCopies() {
+        return operation == Operation.READ
+                && type == ResourceType.TOPIC
+                && (name.startsWith("_") || name.startsWith("dlq."));
     }
 
     /// The command that grants the right; empty if the name would mean something else in it. Names come from

@@ -36,4 +36,12 @@ class MissingRightTest {
                 "User:ada needs the right to read group a\nb",
                 message("User:ada", Operation.READ, ResourceType.GROUP, "a\nb"));
     }
+
+    @Test
+    void aTopicWithCopiesAlsoNeedsTheirSources() {
+        assertEquals(
+                "User:ada needs the right to read topic dlq.a, and the sources of its records; an administrator grants"
+                        + " it with: millrace acl allow ada read topic dlq.a",
+                new MissingRight("User:ada", Operation.READ, ResourceType.TOPIC, "dlq.a").message());
+    }
 }
