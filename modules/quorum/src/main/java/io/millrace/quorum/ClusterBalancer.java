@@ -17,6 +17,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.model.Clock;
@@ -228,12 +229,22 @@ final class ClusterBalancer {
         isBalanced = true;
     }
 
+    /// Only moves that copy records count. Those that wait for a leader or a node must not hold up the others.
     private static int countMoving(ClusterImage image) {
         int count = 0;
         for (var topic : image.topics()) {
-            for (var partition : topic.partitions()) if (partition.isReassigning()) count++;
+            for (var partition : topic.partitions()) if (isCopying(partition, image)) count++;
         }
         return count;
+    }
+
+    private static boolean isCopying(PartitionState partition, ClusterImage image) {
+        return partition.isReassigning()
+                && partition.hasLeader()
+                && partition.target().stream()
+                        .filter(id -> !partition.inSync().contains(id))
+                        .anyMatch(id ->
+                                image.node(id).filter(node -> !node.isFenced()).isPresent());
     }
 
     /// All moves that the request asks for, in the cluster as it is now, whether they are made or not.

@@ -246,4 +246,25 @@ class ClusterBalancerTest {
         loop.runFor(MOMENT);
         assertEquals(List.of(), stopped.value().obstacles());
     }
+
+    /// Node 2 has died while the only move was copying to it.
+    @Test
+    void aMoveThatWaitsForANodeDoesNotHoldUpTheOthers() {
+        setPartitionSizes(100 << 20);
+        set("cluster.balance.moves", "1");
+        join(2);
+        startBalancer();
+        loop.runFor(MOMENT);
+        assertEquals(1, countMoving());
+
+        controller.execute(new FenceNode(2, incarnation(2), "its machine is gone"));
+        join(3);
+        loop.runFor(MOMENT);
+
+        assertEquals(
+                1,
+                partitions().stream()
+                        .filter(state -> state.adding().contains(3))
+                        .count());
+    }
 }

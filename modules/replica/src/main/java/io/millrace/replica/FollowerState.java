@@ -193,6 +193,9 @@ final class FollowerState {
     /// match (KIP-101, KIP-279). If this log does not have the leader's epoch, it is truncated to the end of its
     /// own next lower one, and the leader compares again.
     private Action onDiverged(FetchedPartition fetched) {
+        // after an unclean election, the leader may have new records at offsets that this log has deleted
+        boolean divergesBeforeStart = fetched.divergingEnd() >= 0 && fetched.divergingEnd() < log.startOffset();
+        if (divergesBeforeStart && !isInSyncOrEligible()) return new Action.Restart(0, null);
         var local = log.epochs().endOffsetFor(fetched.divergingEpoch(), log.endOffset());
         long common = local.epoch() == fetched.divergingEpoch() || local.endOffset() < 0
                 ? fetched.divergingEnd()

@@ -132,6 +132,19 @@ class FollowerTest extends ReplicationTest {
         assertEquals(0, partition().logEndOffset(), "an unclean leader election lost them");
     }
 
+    /// The partition has started over, and its leader has new records from offset 0 on.
+    @Test
+    void aLogThatDivergesBeforeItsStartBeginsAnew() {
+        fetched(batch(0, 1), 3, 0);
+        fetched(batch(3, 1), 6, 3);
+        assertEquals(3, partition().logStartOffset());
+        leads(2, 3, List.of(2));
+
+        diverged(1, 0);
+
+        assertEquals(0, partition().logEndOffset());
+    }
+
     @Test
     void aTopicDeletedWhileItsLogCannotBeTruncatedLeavesNothing() {
         fetched(batch(0, 1), 0, 0);

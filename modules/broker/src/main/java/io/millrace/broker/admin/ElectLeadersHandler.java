@@ -11,6 +11,7 @@ import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.PartitionRecoveryField;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// ElectLeaders, versions 0 to 2. A preferred election makes the preferred replicas leaders again. An unclean
 /// election gives partitions without a leader any live replica as leader, and may lose records. The response is
-/// sent when this node has applied the outcome.
+/// sent when this node has applied the outcome. See also [PartitionRecoveryField].
 public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
 
     private static final int FIRST_VERSION_WITH_ERROR_CODE = 1;
@@ -39,7 +40,7 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
 
     @Override
     public Promise<ElectLeadersResponseData> handle(RequestContext context, ElectLeadersRequestData request) {
-        var election = election(request.electionType());
+        var election = election(request);
         var partitions = partitions(request);
         if (election.isEmpty()) {
             return Promise.completed(refused(context, partitions, Errors.INVALID_REQUEST));
@@ -56,10 +57,10 @@ public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequest
                 });
     }
 
-    private static Optional<Election> election(byte type) {
-        return switch (type) {
+    private static Optional<Election> election(ElectLeadersRequestData request) {
+        return switch (request.electionType()) {
             case 0 -> Optional.of(Election.PREFERRED);
-            case 1 -> Optional.of(Election.UNCLEAN);
+            case 1 -> Optional.of(PartitionRecoveryField.isIn(request) ? Election.RECOVERY : Election.UNCLEAN);
             default -> Optional.empty();
         };
     }

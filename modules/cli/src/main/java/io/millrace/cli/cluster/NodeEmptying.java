@@ -18,9 +18,11 @@ import io.millrace.json.Json;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 
 /// Moves all replicas of a node to other nodes, and waits for that. The cluster does the work: it goes on when
 /// this command ends, and the same command shows it again.
@@ -44,6 +46,7 @@ final class NodeEmptying {
     private final Admin admin;
     private final RegisteredNode node;
     private final String movesTo;
+    private boolean isStarted;
 
     /// @param movesTo [PlanRequest.EmptyNode#ANY_NODE], or the id of the node that gets all replicas
     NodeEmptying(AdminCommand command, Admin admin, RegisteredNode node, String movesTo) {
@@ -55,13 +58,18 @@ final class NodeEmptying {
 
     /// What would move. Changes nothing.
     BalancePlan plan() throws Exception {
-        var levels = ClusterFeatures.describe(admin).clusterLevels();
-        if (levels.isEmpty() || levels.get().current() < ClusterFeatures.REASSIGNMENT_LEVEL)
+        if (!canMoveReplicas())
             throw new CommandException(
                     ExitCode.FAILED,
                     "replicas cannot be moved until the upgrade of the cluster is complete",
                     "when all nodes run the new release: millrace cluster upgrade");
         return BalanceQuery.plan(admin, new PlanRequest.EmptyNode(node.id(), movesTo));
+    }
+
+    /// Whether the feature level of the cluster allows that.
+    boolean canMoveReplicas() throws Exception {
+        var levels = ClusterFeatures.describe(admin).clusterLevels();
+        return levels.isPresent() && levels.get().current() >= ClusterFeatures.REASSIGNMENT_LEVEL;
     }
 
     /// Shows what would move, and what prevents it.
@@ -98,14 +106,18 @@ final class NodeEmptying {
                 .anyMatch(other -> !other.takesReplicas() || other.state() == NodeState.DRAINED);
     }
 
-    /// Fails if replicas would stay on the node. Nothing is changed then.
+    /// Fails if replicas would stay on the node, and changes nothing. Partitions without a leader do not count:
+    /// the others need not wait for them.
     void requirePossible(BalancePlan plan) throws CommandException {
         requirePossible(plan, Optional.empty());
     }
 
     /// @param alternative another way that the user has, for the hint
     void requirePossible(BalancePlan plan, Optional<String> alternative) throws CommandException {
-        var obstacles = new PlannedMoves(plan).obstacles();
+        var obstacles = new PlannedMoves(plan)
+                .obstacles().stream()
+                        .filter(why -> !why.contains(BalancePlan.NO_LEADER))
+                        .toList();
         if (obstacles.isEmpty()) return;
         int more = obstacles.size() - 1;
         throw new CommandException(
@@ -119,19 +131,31 @@ final class NodeEmptying {
                         + alternative.map(way -> "; or " + way).orElse(""));
     }
 
-    /// Starts to move the replicas, and returns when the node has none.
-    void run() throws Exception {
+    /// Starts those moves of a stopped node that are possible. Its partitions lack a replica until then, so they
+    /// must not wait for a partition that cannot move.
+    void startPossibleMoves(BalancePlan plan) throws Exception {
+        if (plan.moves().isEmpty()) return;
         NodeSettingChange.set(admin, node, ServerSettings.REPLICAS_MOVE_TO, movesTo);
+        isStarted = true;
+        command.noteWithCommand("the cluster moves %s away from node %d; to end that: millrace node uncordon %2$d"
+                .formatted(CountFormat.format(plan.moves().size(), "partition"), node.id()));
+    }
+
+    /// Starts to move the replicas, and returns when the node has none. Fails when only partitions without a
+    /// leader are left.
+    void run() throws Exception {
+        if (!isStarted) NodeSettingChange.set(admin, node, ServerSettings.REPLICAS_MOVE_TO, movesTo);
         long startNs = System.nanoTime();
         long deadlineNs =
                 startNs + command.connectionOptions.timeoutOr(DEFAULT_WAIT).toNanos();
         var first = NodeContents.of(admin, node.id());
-        if (first.partitions() > 0)
+        if (first.partitions() > 0 && !isStarted)
             command.noteWithCommand("this goes on if you press Ctrl-C; to end it: millrace node uncordon " + node.id());
         var left = first;
         int reportedPartitions = Integer.MAX_VALUE;
         long reportedNs = startNs;
         while (left.partitions() > 0) {
+            if (left.offline().size() == left.partitions()) throw onlyOfflineLeft(left.offline());
             long nowNs = System.nanoTime();
             if (nowNs - deadlineNs > 0)
                 throw new CommandException(
@@ -150,6 +174,17 @@ final class NodeEmptying {
             if (left.partitions() > 0)
                 LockSupport.parkNanos(MIN_POLL_PAUSE_FACTOR * (System.nanoTime() - pollNs) - POLL_INTERVAL_NS);
         }
+    }
+
+    private CommandException onlyOfflineLeft(List<TopicPartition> offline) {
+        var first = offline.getFirst();
+        boolean isOne = offline.size() == 1;
+        return new CommandException(
+                ExitCode.FAILED,
+                "node %d still has %s%s: without a leader, there is nothing to copy from; all other partitions have moved"
+                        .formatted(node.id(), first, isOne ? "" : " and %d more".formatted(offline.size() - 1)),
+                "start the nodes with their records, or give these up, then repeat this command: millrace topic recover-partition "
+                        + (isOne ? first.topic() + " " + first.partition() : "--all"));
     }
 
     private static String describe(NodeContents left) {

@@ -13,6 +13,7 @@ import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,7 +68,15 @@ final class NodeRemove extends AdminCommand {
         options.confirmation.require(
                 context(), "Remove node %d? It cannot rejoin with its current data.".formatted(id));
         if (!isStopped) emptying.run();
-        NodeUnregistration.remove(this, admin, node);
+        try {
+            NodeUnregistration.remove(this, admin, node);
+        } catch (InvalidRequestException refusal) {
+            if (isStopped && emptying.canMoveReplicas()) {
+                var plan = emptying.plan();
+                if (!plan.obstacles().isEmpty()) emptying.startPossibleMoves(plan);
+            }
+            throw refusal;
+        }
         if (json) print(Json.object("removed", id));
         else out().println("removed node " + id);
         return ExitCode.OK;

@@ -54,10 +54,16 @@ final class NodeReplace extends AdminCommand {
         var emptying = new NodeEmptying(this, admin, node, Integer.toString(successor));
         var plan = emptying.plan();
         if (options.isDryRun) return emptying.printDryRun(plan);
-        emptying.requirePossible(plan);
+        boolean isAnyMoveUrgent =
+                node.state() == NodeState.FENCED && !plan.moves().isEmpty();
+        if (!isAnyMoveUrgent) emptying.requirePossible(plan);
         options.confirmation.require(
                 context(),
                 "Replace node %d by node %d? Node %1$d cannot rejoin with its current data.".formatted(old, successor));
+        if (isAnyMoveUrgent) {
+            emptying.startPossibleMoves(plan);
+            emptying.requirePossible(plan);
+        }
         emptying.run();
         NodeUnregistration.remove(this, admin, node);
         if (json) print(Json.object("removed", old, "replacedBy", successor));

@@ -1,6 +1,7 @@
 package io.millrace.cli.query;
 
 import io.millrace.cli.command.AdminCommand;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -13,7 +14,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param partitions the number of partitions with a replica there
 /// @param bytes      how much other nodes have to copy before these replicas can be removed
-public record NodeContents(int partitions, long bytes) {
+/// @param offline    those of the partitions that have no leader, so that nobody can copy them
+public record NodeContents(int partitions, long bytes, List<TopicPartition> offline) {
+
+    public NodeContents(int partitions, long bytes) {
+        this(partitions, bytes, List.of());
+    }
 
     public static NodeContents of(Admin admin, int node) throws Exception {
         var moving = AdminCommand.await(admin.listPartitionReassignments().reassignments());
@@ -23,18 +29,20 @@ public record NodeContents(int partitions, long bytes) {
         var sizes = ReplicaMoves.sizes(admin, live);
         int partitions = 0;
         long bytes = 0;
+        var offline = new ArrayList<TopicPartition>();
         for (var topic : TopicQueries.describeAll(admin)) {
             for (var partition : topic.partitions()) {
                 if (!TopicQueries.nodeIds(partition.replicas()).contains(node)) continue;
                 var name = new TopicPartition(topic.name(), partition.partition());
                 partitions++;
+                if (!TopicQueries.hasLeader(partition)) offline.add(name);
                 var adding = adding(moving.get(name));
                 boolean isOnAllNodes = adding.isEmpty()
                         && TopicQueries.nodeIds(partition.replicas()).containsAll(live);
                 if (!isOnAllNodes) bytes += bytesLeft(sizes.getOrDefault(name, Map.of()), adding);
             }
         }
-        return new NodeContents(partitions, bytes);
+        return new NodeContents(partitions, bytes, offline);
     }
 
     private static List<Integer> adding(@Nullable PartitionReassignment reassignment) {

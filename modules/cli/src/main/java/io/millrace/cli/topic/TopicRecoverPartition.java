@@ -24,12 +24,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `millrace topic recover-partition NAME PARTITION`: runs an unclean leader election for one partition.
+/// `millrace topic recover-partition NAME PARTITION`: runs an unclean leader election for one partition, or for
+/// all that have no leader.
 @Command(
         name = "recover-partition",
         description = "Elect a leader that may lack records, after all in-sync replicas were lost permanently.",
@@ -37,16 +40,23 @@ import picocli.CommandLine.Parameters;
             "",
             "For a partition without a leader (an unclean election). Records that the new leader lacks are lost,",
             "  even acknowledged ones. If a node that is COMPLETE can be restarted, do that instead: nothing is lost.",
+            "If no replica is up, the partition starts over on other nodes, without records.",
             "Shows the replicas and asks for confirmation; scripts use --yes.",
-            "JSON: {\"topic\",\"partition\",\"leader\",\"replicas\":[{\"node\",\"state\",\"complete\",\"sizeBytes\"}]}"
+            "JSON: {\"topic\",\"partition\",\"leader\",\"replicas\":[{\"node\",\"state\",\"complete\",\"sizeBytes\"}]};",
+            "  with --all {\"partitions\":[{\"topic\",\"partition\",\"leader\"}]}"
         })
 final class TopicRecoverPartition extends AdminCommand {
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the topic.")
+    private static final int NOT_GIVEN = Integer.MIN_VALUE;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Name of the topic.")
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "PARTITION", description = "Number of the partition.")
-    private int partition;
+    @Parameters(index = "1", arity = "0..1", paramLabel = "PARTITION", description = "Number of the partition.")
+    private int partition = NOT_GIVEN;
+
+    @Option(names = "--all", description = "Recover every partition that has no leader, also of internal topics.")
+    private boolean isAll;
 
     @Mixin
     private final Confirmation confirmation = new Confirmation();
@@ -69,7 +79,19 @@ final class TopicRecoverPartition extends AdminCommand {
     }
 
     @Override
+    public void validate() throws CommandException {
+        if (isAll && !name.isEmpty()) throw CommandException.usage("--all and a partition cannot be mixed");
+        if (!isAll && partition == NOT_GIVEN)
+            throw CommandException.usage("missing required parameter%s 'PARTITION'; or use --all"
+                    .formatted(name.isEmpty() ? "s: 'NAME'," : ":"));
+    }
+
+    @Override
     public int execute(Admin admin) throws Exception {
+        return isAll ? new OfflinePartitions(this, admin).recover(confirmation) : recoverOne(admin);
+    }
+
+    private int recoverOne(Admin admin) throws Exception {
         var id = new TopicPartition(name, partition);
         var state = describePartition(admin);
         if (TopicQueries.hasLeader(state)) {
@@ -81,12 +103,32 @@ final class TopicRecoverPartition extends AdminCommand {
         }
         var replicas = replicas(admin, id, state);
         if (!json) printReplicas(replicas);
-        if (replicas.stream().noneMatch(Replica::isUp)) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "no node with a replica of %s is up".formatted(id),
-                    "start one of these nodes: " + TopicQueries.formatIds(TopicQueries.nodeIds(state.replicas())));
+        if (replicas.stream().noneMatch(Replica::isUp) || isMoving(admin, id)) {
+            confirmation.require(context(), confirmation(id, replicas));
+            PartitionRecovery.run(admin, List.of(id));
+        } else {
+            electLargest(admin, id, state, replicas);
         }
+        int leader = Optional.ofNullable(describePartition(admin).leader())
+                .map(node -> node.id())
+                .orElse(-1);
+        if (json) printJson(leader, replicas);
+        else out().println("%s is led by node %d".formatted(id, leader));
+        return ExitCode.OK;
+    }
+
+    private static boolean isMoving(Admin admin, TopicPartition id) throws Exception {
+        try {
+            return !await(admin.listPartitionReassignments(Set.of(id)).reassignments())
+                    .isEmpty();
+        } catch (UnsupportedVersionException _) {
+            return false; // release 0.1 moves no partitions
+        }
+    }
+
+    /// Uses only Kafka's requests, so the nodes may run any release.
+    private void electLargest(Admin admin, TopicPartition id, TopicPartitionInfo state, List<Replica> replicas)
+            throws Exception {
         var sizes = new HashMap<Integer, Long>();
         for (var replica : replicas)
             if (replica.sizeBytes() != null) sizes.put(replica.node().id(), replica.sizeBytes());
@@ -99,12 +141,6 @@ final class TopicRecoverPartition extends AdminCommand {
         try (originalOrder) {
             elect(admin, id);
         }
-        int leader = Optional.ofNullable(describePartition(admin).leader())
-                .map(node -> node.id())
-                .orElse(-1);
-        if (json) printJson(leader, replicas);
-        else out().println("%s is led by node %d".formatted(id, leader));
-        return ExitCode.OK;
     }
 
     /// An election that is not needed any more is no failure: the response to an earlier attempt may have been lost.
@@ -214,7 +250,9 @@ final class TopicRecoverPartition extends AdminCommand {
                 ? "No replica is known to have all records of %s.".formatted(id)
                 : "Node %s has all records of %s: if it can be restarted, nothing is lost."
                         .formatted(TopicQueries.formatIds(complete), id);
-        return alternative + " Give up the records that only stopped nodes have?";
+        return replicas.stream().anyMatch(Replica::isUp)
+                ? alternative + " Give up the records that only stopped nodes have?"
+                : alternative + " Give up ALL its records, and start it empty on other nodes?";
     }
 
     private void printJson(int leader, List<Replica> replicas) {

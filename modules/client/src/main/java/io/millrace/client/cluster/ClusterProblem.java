@@ -43,11 +43,12 @@ public record ClusterProblem(Kind kind, String detail, String next) {
     public static List<ClusterProblem> find(ClusterState cluster, ClusterLevel level) {
         var problems = new ArrayList<ClusterProblem>();
         if (cluster.quorum().filter(quorum -> quorum.leader().isEmpty()).isPresent())
-            problems.add(new ClusterProblem(
-                    Kind.NO_CONTROLLER,
-                    "the cluster has no controller: topics and settings cannot be changed",
-                    "a voter becomes the controller within seconds; if none does, start those that are down, see: "
-                            + "millrace cluster quorum"));
+            problems.add(
+                    new ClusterProblem(
+                            Kind.NO_CONTROLLER,
+                            "the cluster has no controller: topics and settings cannot be changed",
+                            "a voter becomes the controller within seconds; if none does, start those that are down; if most are"
+                                    + " lost for good, on the machine of a node that runs: millrace cluster recover --dry-run"));
         addOffline(cluster, problems);
         for (var node : cluster.nodes()) addNode(node, problems);
         addUnderReplicated(cluster, problems); // usually because of the nodes
@@ -143,7 +144,8 @@ public record ClusterProblem(Kind kind, String detail, String next) {
                     "mount or repair the disks of nodes that run without the log directory of these partitions, then restart them: "
                             + format(running));
         if (!stopped.isEmpty()) steps.add("start the nodes that have their messages: " + format(stopped));
-        steps.add("if these are lost for good: millrace topic recover-partition " + offline.example);
+        steps.add("if these are lost for good: millrace topic recover-partition "
+                + (offline.count == 1 ? offline.example : "--all"));
         return String.join("; ", steps);
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.client.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.client.cluster.ClusterProblem.Kind;
 import io.millrace.client.cluster.ClusterState.Quorum;
@@ -61,8 +62,9 @@ class ClusterProblemTest {
         assertEquals(Kind.OFFLINE_PARTITIONS, problems.getFirst().kind());
         assertEquals(
                 "start the nodes that have their messages: 1, 2, 3; if these are lost for good:"
-                        + " millrace topic recover-partition orders 0",
+                        + " millrace topic recover-partition --all",
                 problems.getFirst().next());
+        assertTrue(find(List.of(), topic("1 1 1", "- 2 ")).getFirst().next().endsWith("recover-partition orders 1"));
         assertEquals(
                 "partitions with replicas that are not in sync: orders-3, orders-4, orders-5 and 1 more",
                 problems.getLast().detail());
@@ -102,7 +104,7 @@ class ClusterProblemTest {
             assertEquals(
                     "mount or repair the disks of nodes that run without the log directory of these partitions, then"
                             + " restart them: 1; start the nodes that have their messages: 2; if these are lost for"
-                            + " good: millrace topic recover-partition orders 0",
+                            + " good: millrace topic recover-partition --all",
                     problems.getFirst().next());
             assertEquals(
                     "mount or repair the disk, then restart the node",

@@ -9,6 +9,7 @@ import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.NodeFetches;
 import io.millrace.http.rest.cluster.ClusterChangeRoutes;
 import io.millrace.http.rest.cluster.ClusterRoutes;
+import io.millrace.http.rest.cluster.PartitionRecoveryRoute;
 import io.millrace.http.rest.cluster.QuorumRoute;
 import io.millrace.http.rest.deadletter.DeadLetterRoutes;
 import io.millrace.http.rest.deadletter.RedriveRoute;
@@ -117,6 +118,7 @@ public final class RestApi implements HttpHandler {
         routes.add("PATCH", "nodes/{node}", none, ClusterChangeRoutes::changeNode);
         routes.add("GET", "cluster", none, request -> ClusterRoutes.cluster(request, sessions.hasLogins()));
         routes.add("PATCH", "cluster", none, ClusterChangeRoutes::changeCluster);
+        routes.add("POST", "partitions/recover", none, PartitionRecoveryRoute::handle);
         routes.add("GET", "quorum", none, QuorumRoute::describe);
         routes.add("GET", "metrics/history", Set.of("hours"), metrics::history);
         routes.add("GET", "metrics/topics", none, metrics::topics);

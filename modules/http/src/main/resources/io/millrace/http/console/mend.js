@@ -1,4 +1,4 @@
-// Buttons for what a command can mend without risk. Others only show the command.
+// Buttons for what one request can mend. For the rest, the page only shows the command.
 
 import {h} from './dom.js';
 import {get, path, send} from './api.js';
@@ -24,6 +24,19 @@ const MENDS = [
     run: async () => send('PATCH', 'cluster', {body: {feature_level: (await get('cluster')).supported_feature_level}}),
     done: () => 'The upgrade is finished',
   },
+  {
+    command: /millrace topic recover-partition (--all|\S+ \d+)/,
+    name: 'Give up the messages',
+    action: 'Give them up',
+    dangerous: true,
+    title: which => `Recover ${which === '--all' ? 'all partitions without a leader' : which.replace(' ', '-')}?`,
+    content: 'Messages that only stopped nodes have are lost, even if these nodes come back. If they can be started again, do that instead.',
+    run: which => {
+      const [topic, partition] = which.split(' ');
+      return send('POST', 'partitions/recover', {body: which === '--all' ? {all: true} : {topic, partition: Number(partition)}});
+    },
+    done: () => 'The partitions have leaders again',
+  },
 ];
 
 /// The button for the command in a text; null if there is none.
@@ -39,6 +52,7 @@ function ask(mend, subject) {
   openDialog({
     title: mend.title(subject),
     action: mend.action,
+    dangerous: mend.dangerous,
     content: h('p', null, mend.content),
     submit: async () => {
       await mend.run(subject);

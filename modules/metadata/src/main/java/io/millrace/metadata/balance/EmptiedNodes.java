@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Moves the replicas of nodes that an operator empties: to the one node that is to replace it, or to those that
@@ -20,6 +21,7 @@ final class EmptiedNodes implements BalanceRule {
     private final PlannedCluster cluster;
     private final Iterator<PlannedPartition> remaining;
     private final List<String> obstacles = new ArrayList<>();
+    private final List<String> withoutLeader = new ArrayList<>();
 
     EmptiedNodes(PlannedCluster cluster) {
         this.cluster = cluster;
@@ -33,7 +35,10 @@ final class EmptiedNodes implements BalanceRule {
     List<String> obstacles() {
         boolean isAlone = cluster.nodes().stream().anyMatch(PlannedNode::isEmptied)
                 && cluster.availableNodes().isEmpty();
-        return isAlone ? List.of("no other node takes replicas") : List.copyOf(obstacles);
+        if (isAlone) return List.of("no other node takes replicas");
+        return Stream.concat(obstacles.stream(), withoutLeader.stream())
+                .limit(BalancePlan.MAX_OBSTACLES)
+                .toList();
     }
 
     @Override
@@ -52,7 +57,7 @@ final class EmptiedNodes implements BalanceRule {
     /// A partition that is already moving follows when that move is complete.
     private @Nullable Move moveFrom(PlannedNode source, PlannedPartition partition) {
         if (!partition.hasLeader()) {
-            addObstacle(partition, "has no leader that it could be copied from");
+            addObstacle(withoutLeader, partition, BalancePlan.NO_LEADER);
             return null;
         }
         if (!partition.canBeCopied()) return null;
@@ -67,7 +72,7 @@ final class EmptiedNodes implements BalanceRule {
                     "node %d is being emptied, and all others have a copy".formatted(source.id()));
         }
         if (target.isEmpty()) {
-            addObstacle(partition, whyNoTarget(source, partition));
+            addObstacle(obstacles, partition, whyNoTarget(source, partition));
             return null;
         }
         var replicas = partition.replicas().stream()
@@ -105,7 +110,7 @@ final class EmptiedNodes implements BalanceRule {
         return "has %d MiB, and no node that could take it has the space".formatted(partition.sizeBytes() / MIB);
     }
 
-    private void addObstacle(PlannedPartition partition, String why) {
+    private static void addObstacle(List<String> obstacles, PlannedPartition partition, String why) {
         if (obstacles.size() < BalancePlan.MAX_OBSTACLES)
             obstacles.add("%s-%d %s".formatted(partition.topic(), partition.id().index(), why));
     }

@@ -35,7 +35,7 @@ final class CommandValueCodecs {
     /// Enum values are encoded by position; append new ones at the end.
     private static final List<Op> OPS = List.of(Op.SET, Op.DELETE, Op.APPEND, Op.SUBTRACT);
 
-    private static final List<Election> ELECTIONS = List.of(Election.PREFERRED, Election.UNCLEAN);
+    private static final List<Election> ELECTIONS = List.of(Election.PREFERRED, Election.UNCLEAN, Election.RECOVERY);
 
     private static final List<UpgradeType> UPGRADE_TYPES =
             List.of(UpgradeType.UNKNOWN, UpgradeType.UPGRADE, UpgradeType.SAFE_DOWNGRADE, UpgradeType.UNSAFE_DOWNGRADE);

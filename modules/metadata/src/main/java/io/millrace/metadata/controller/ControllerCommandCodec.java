@@ -85,6 +85,8 @@ public final class ControllerCommandCodec {
                     DeleteExpiredTokens _ -> ClusterLevel.MULTI_TENANCY;
             case ReportLostReplicas _, ReportReturnedReplicas _ -> ClusterLevel.LOG_DIRECTORIES;
             case AddDeadLetterSources _, ReportScannedDeadLetters _ -> ClusterLevel.PROVENANCE;
+            case ElectLeaders election
+            when election.kind() == ReplicaCommand.Election.RECOVERY -> ClusterLevel.RECOVERY;
             default -> ClusterLevel.INITIAL;
         };
     }

@@ -107,6 +107,18 @@ final class LeaderAndIsrRules {
         return nextState(topic, state, Replicas.of(state), state.inSync(), complete);
     }
 
+    /// The state after an unclean election. Records that only other replicas had are lost, so none of them is in
+    /// sync or eligible any more.
+    PartitionState withUncleanLeader(Topic topic, PartitionState state, int leader) {
+        return nextState(topic, state, Replicas.of(state), List.of(leader), List.of(leader));
+    }
+
+    /// The state after all records were given up: the partition has only new replicas, and the first one leads.
+    PartitionState withNewReplicas(Topic topic, PartitionState state, List<Integer> replicas) {
+        var leader = List.of(replicas.getFirst());
+        return nextState(topic, state, new Replicas(replicas, ReplicaMove.NONE), leader, leader);
+    }
+
     /// The state with a reassignment from the replicas `original` to `target`. It is already complete if no
     /// records must be copied. It replaces a reassignment in progress: a replica that only that one has added
     /// stays until the end if it has all committed records, else it leaves now.

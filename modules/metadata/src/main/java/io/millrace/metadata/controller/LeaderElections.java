@@ -14,6 +14,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.metadata.placement.NodeFitness;
+import io.millrace.metadata.placement.TargetSelection;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,6 +35,9 @@ public final class LeaderElections {
     private final LeaderAndIsrRules isrRules;
     private final LeaderEligibility eligibility;
     private final Map<Integer, NodeLoad> loads;
+
+    /// All nodes with their replicas. Null until a partition starts over, since counting the replicas takes time.
+    private @Nullable List<PlacementNode> nodes;
 
     private LeaderElections(ClusterImage image, Map<Integer, NodeLoad> loads) {
         this.image = image;
@@ -105,8 +109,12 @@ public final class LeaderElections {
         /// False also if the node has not reported the replica: one that lost its disk is not open without a
         /// leader.
         boolean hasRecords(int node) {
+            return sizeBytes(node) > 0;
+        }
+
+        long sizeBytes(int node) {
             var load = of(node);
-            return load != null && load.sizeBytes() > 0;
+            return load == null ? 0 : load.sizeBytes();
         }
     }
 
@@ -120,17 +128,16 @@ public final class LeaderElections {
         var reports = new Reports(new PartitionId(topic.id(), partition.partition()));
         var withSpace = kind == Election.PREFERRED ? withoutFullDisks(topic, state, reports) : state;
         boolean mustLeaveDisks = !withSpace.equals(state);
-        boolean isNotNeeded = kind == Election.UNCLEAN
+        boolean isNotNeeded = kind != Election.PREFERRED
                 ? state.hasLeader()
                 : state.leader() == state.replicas().getFirst() && !reports.isOnFullDisk(state.leader());
         if (isNotNeeded && !mustLeaveDisks) return failed(partition, Errors.ELECTION_NOT_NEEDED);
-        var next = kind == Election.UNCLEAN ? electUnclean(state, reports) : electPreferred(state, withSpace, reports);
-        if (next == null)
-            return failed(
-                    partition,
-                    kind == Election.UNCLEAN
-                            ? Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE
-                            : Errors.PREFERRED_LEADER_NOT_AVAILABLE);
+        var next = switch (kind) {
+            case PREFERRED -> electPreferred(state, withSpace, reports);
+            case UNCLEAN -> electUnclean(topic, state, reports);
+            case RECOVERY -> recover(topic, state, reports);
+        };
+        if (next == null) return withoutCandidate(kind, partition);
         records.add(new PartitionChanged(topic.id(), partition.partition(), next));
         return new ElectedLeader(partition, Errors.NONE, null);
     }
@@ -161,10 +168,9 @@ public final class LeaderElections {
         return image.level().includes(ClusterLevel.ISR_WITHOUT_FULL_DISKS) ? next.inNewEpochAfter(state) : state;
     }
 
-    /// Records that only other replicas had are lost, so none of them is in sync or eligible any more. A replica
-    /// without records is the last choice, because the others would delete theirs to become like it. One that a
-    /// reassignment adds may have few records.
-    private @Nullable PartitionState electUnclean(PartitionState state, Reports reports) {
+    /// A replica without records is the last choice, because the others would delete theirs to become like it. One
+    /// that a reassignment adds may have few records.
+    private @Nullable PartitionState electUnclean(Topic topic, PartitionState state, Reports reports) {
         Predicate<Integer> isAdding = state.adding()::contains;
         Predicate<Integer> hasRecords = reports::hasRecords;
         int leader = PartitionState.NO_LEADER;
@@ -173,16 +179,46 @@ public final class LeaderElections {
             leader = eligibility.bestLeader(
                     state.replicas().stream().filter(choice).toList(), PartitionState.NO_LEADER);
         }
-        if (leader == PartitionState.NO_LEADER) return null;
-        return new PartitionState(
-                        state.replicas(),
-                        List.of(leader),
-                        List.of(),
-                        leader,
-                        state.leaderEpoch(),
-                        state.partitionEpoch(),
-                        state.move())
-                .asSuccessorOf(state);
+        return leader == PartitionState.NO_LEADER ? null : isrRules.withUncleanLeader(topic, state, leader);
+    }
+
+    /// Null if no replica is live, and no node can get a new one.
+    private @Nullable PartitionState recover(Topic topic, PartitionState state, Reports reports) {
+        var live = state.replicas().stream().filter(eligibility::isLive).toList();
+        if (live.isEmpty()) return startOver(topic, state);
+        long largestBytes = live.stream().mapToLong(reports::sizeBytes).max().orElseThrow();
+        var largest = live.stream()
+                .filter(id -> reports.sizeBytes(id) == largestBytes)
+                .toList();
+        return isrRules.withUncleanLeader(topic, state, eligibility.bestLeader(largest, PartitionState.NO_LEADER));
+    }
+
+    /// No lost replica stays in the partition, even if there are too few other nodes: producers would wait for it.
+    private @Nullable PartitionState startOver(Topic topic, PartitionState state) {
+        if (nodes == null) nodes = PlacementNode.withReplicas(image);
+        var active = nodes.stream().filter(PlacementNode::isActive).toList();
+        var chosen = new ArrayList<PlacementNode>();
+        while (chosen.size() < state.target().size()) {
+            var node = TargetSelection.select(active, chosen, 0);
+            if (node.isEmpty()) break;
+            node.get().addReplica();
+            chosen.add(node.get());
+        }
+        if (chosen.isEmpty()) return null;
+        return isrRules.withNewReplicas(
+                topic, state, chosen.stream().map(PlacementNode::id).toList());
+    }
+
+    private static ElectedLeader withoutCandidate(Election kind, TopicPartitionRef partition) {
+        return switch (kind) {
+            case PREFERRED -> failed(partition, Errors.PREFERRED_LEADER_NOT_AVAILABLE);
+            case UNCLEAN -> failed(partition, Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE);
+            case RECOVERY ->
+                new ElectedLeader(
+                        partition,
+                        Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
+                        "No node that is up takes replicas; see: millrace node list");
+        };
     }
 
     private static ElectedLeader unknownPartition(TopicPartitionRef partition, String message) {

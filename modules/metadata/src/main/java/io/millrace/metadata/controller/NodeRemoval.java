@@ -8,6 +8,7 @@ import io.millrace.metadata.image.MetadataRecord.NodeRemoved;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.metadata.placement.TargetSelection;
 import java.util.ArrayList;
@@ -59,11 +60,11 @@ public final class NodeRemoval {
                             .formatted(id));
         if (!node.isFenced()) return removeRunning(image, id);
         var removal = new NodeRemoval(image, id);
-        var needed = removal.findNeededPartition();
-        if (needed.isPresent())
+        var offline = removal.findOfflinePartitions();
+        if (!offline.isEmpty())
             return rejected(
-                    "Only node %d has all records of %s; start it again, or give up the records that no other node has."
-                            .formatted(id, needed.get()));
+                    "No running node has all records of %s; start node %d again, or give up the records that only stopped nodes have: %s"
+                            .formatted(names(offline), id, recoveryCommand(offline)));
         var scarce = removal.findScarcePartition();
         if (scarce.isPresent())
             return rejected(
@@ -77,12 +78,26 @@ public final class NodeRemoval {
     /// Why a stopped node cannot be removed now, as a clause without semicolons; empty if it can be.
     public static Optional<String> findObstacle(ClusterImage image, int id) {
         var removal = new NodeRemoval(image, id);
-        return removal.findNeededPartition()
-                .map(partition -> "only node %d has all records of %s, so start it again".formatted(id, partition))
-                .or(() -> removal.findScarcePartition()
-                        .map(partition ->
-                                "too few other nodes have all records of %s, so start node %d again, or replace it"
-                                        .formatted(partition, id)));
+        var offline = removal.findOfflinePartitions();
+        if (!offline.isEmpty())
+            return Optional.of("no running node has all records of %s, so start node %d again, or give them up: %s"
+                    .formatted(names(offline), id, recoveryCommand(offline)));
+        return removal.findScarcePartition()
+                .map(partition -> "too few other nodes have all records of %s, so start node %d again, or replace it"
+                        .formatted(partition, id));
+    }
+
+    private static String names(List<TopicPartitionRef> partitions) {
+        var first = partitions.getFirst();
+        var others = partitions.size() == 1 ? "" : " and %d more".formatted(partitions.size() - 1);
+        return first.topic() + "-" + first.partition() + others;
+    }
+
+    private static String recoveryCommand(List<TopicPartitionRef> partitions) {
+        var first = partitions.getFirst();
+        return partitions.size() == 1
+                ? "millrace topic recover-partition %s %d".formatted(first.topic(), first.partition())
+                : "millrace topic recover-partition --all";
     }
 
     private static ControllerResult removeRunning(ClusterImage image, int id) {
@@ -110,23 +125,23 @@ public final class NodeRemoval {
         return ControllerResult.responseOnly(new Refused(Errors.INVALID_REQUEST, message));
     }
 
-    /// The first partition that would lose records, as `topic-partition`.
-    private Optional<String> findNeededPartition() {
-        return findPartition((_, state) -> isNeeded(state));
+    /// The partitions that need the node, and have no leader from which other nodes could copy their records.
+    private List<TopicPartitionRef> findOfflinePartitions() {
+        return findPartitions((topic, state) -> !state.hasLeader() && (isNeeded(state) || wouldBeScarce(topic, state)))
+                .toList();
     }
 
     /// The first partition whose committed records would be on too few nodes, as `topic-partition`.
     private Optional<String> findScarcePartition() {
-        return findPartition(this::wouldBeScarce);
+        return findPartitions(this::wouldBeScarce).findFirst().map(partition -> names(List.of(partition)));
     }
 
-    private Optional<String> findPartition(BiPredicate<Topic, PartitionState> condition) {
+    private Stream<TopicPartitionRef> findPartitions(BiPredicate<Topic, PartitionState> condition) {
         return image.topics().stream()
                 .sorted(Comparator.comparing(Topic::name))
                 .flatMap(topic -> IntStream.range(0, topic.partitions().size())
                         .filter(i -> condition.test(topic, topic.partitions().get(i)))
-                        .mapToObj(i -> topic.name() + "-" + i))
-                .findFirst();
+                        .mapToObj(i -> new TopicPartitionRef(topic.name(), i)));
     }
 
     /// Only a replica with all committed records matters. The others must be as many as have to be in sync now, or

@@ -107,7 +107,10 @@ public sealed interface ReplicaCommand extends ControllerCommand {
         PREFERRED,
 
         /// Elects any live replica of a partition without leader, even if records are lost.
-        UNCLEAN
+        UNCLEAN,
+        /// Elects the largest live replica of a partition without leader, even if records are lost. If no replica
+        /// is live, the partition starts over on other nodes, without records.
+        RECOVERY
     }
 
     /// Changes the replicas of partitions: moves them to other nodes, reorders them, or changes their number.

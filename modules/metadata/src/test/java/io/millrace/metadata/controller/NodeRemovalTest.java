@@ -103,11 +103,12 @@ class NodeRemovalTest {
         cluster.fence(1);
         var refused = assertInstanceOf(Refused.class, remove(1));
         assertEquals(
-                "Only node 1 has all records of orders-0; start it again, or give up the records that no other node"
-                        + " has.",
+                "No running node has all records of orders-0; start node 1 again, or give up the records that only"
+                        + " stopped nodes have: millrace topic recover-partition orders 0",
                 refused.message());
         assertEquals(
-                Optional.of("only node 1 has all records of orders-0, so start it again"),
+                Optional.of("no running node has all records of orders-0, so start node 1 again, or give them up:"
+                        + " millrace topic recover-partition orders 0"),
                 NodeRemoval.findObstacle(cluster.image(), 1));
         assertEquals(Optional.empty(), NodeRemoval.findObstacle(cluster.image(), 2));
         assertEquals(new Done(), remove(2), "it missed something anyway");

@@ -21,6 +21,9 @@ public record BalancePlan(boolean isOn, long bytesPerSecond, List<Move> moves, L
     /// Further obstacles are left out.
     public static final int MAX_OBSTACLES = 20;
 
+    /// How the obstacle of a partition without a leader ends. These obstacles come last.
+    public static final String NO_LEADER = "has no leader that it could be copied from";
+
     private static final String OBSTACLE_SEPARATOR = ";";
 
     public BalancePlan {

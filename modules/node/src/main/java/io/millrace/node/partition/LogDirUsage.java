@@ -65,7 +65,7 @@ public final class LogDirUsage {
                                 .orElse(id.topicId().toString()) + "-" + id.index())
                 .collect(Collectors.joining(", "));
         int others = partitions.size() - MAX_NAMED;
-        return "%s was found empty, but had %,d partition%s of this node (%s%s). Is the disk mounted? Mount it and restart the node. If it was replaced: partitions with other replicas are restored, and `millrace topic recover-partition` gives up the others."
+        return "%s was found empty, but had %,d partition%s of this node (%s%s). Is the disk mounted? Mount it and restart the node. If it was replaced: partitions with other replicas are restored, and `millrace topic recover-partition --all` gives up the others."
                 .formatted(
                         dir,
                         partitions.size(),

@@ -1,0 +1,86 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.Table;
+import io.millrace.cli.query.TopicQueries;
+import io.millrace.json.Json;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+
+/// `millrace topic recover-partition --all`: shows and recovers all partitions that have no leader.
+final class OfflinePartitions {
+
+    private final AdminCommand command;
+    private final Admin admin;
+
+    OfflinePartitions(AdminCommand command, Admin admin) {
+        this.command = command;
+        this.admin = admin;
+    }
+
+    /// Recovers only the partitions that the user has seen, although more may lose their leader meanwhile.
+    ///
+    /// @return the exit code
+    int recover(Confirmation confirmation) throws Exception {
+        var offline = describePartitions();
+        offline.values().removeIf(TopicQueries::hasLeader);
+        if (!offline.isEmpty()) {
+            if (!command.json) print(offline);
+            confirmation.require(
+                    command.context(),
+                    "If the nodes under COMPLETE can be restarted, nothing is lost. Give up the records that only stopped nodes have?");
+            PartitionRecovery.run(admin, offline.keySet());
+        }
+        if (command.json) printJson(offline.keySet());
+        else if (offline.isEmpty()) command.out().println("every partition has a leader: there is nothing to recover");
+        else command.out().println("recovered " + CountFormat.format(offline.size(), "partition"));
+        return ExitCode.OK;
+    }
+
+    private Map<TopicPartition, TopicPartitionInfo> describePartitions() throws Exception {
+        var partitions = new LinkedHashMap<TopicPartition, TopicPartitionInfo>();
+        for (var topic : TopicQueries.describeAll(admin))
+            for (var state : topic.partitions())
+                partitions.put(new TopicPartition(topic.name(), state.partition()), state);
+        return partitions;
+    }
+
+    private void print(Map<TopicPartition, TopicPartitionInfo> offline) throws Exception {
+        var live =
+                TopicQueries.nodeIds(AdminCommand.await(admin.describeCluster().nodes()));
+        var table = new Table("PARTITION", "REPLICAS", "COMPLETE", "UP", "KEEPS");
+        offline.forEach((partition, state) -> {
+            var replicas = TopicQueries.nodeIds(state.replicas());
+            var up = replicas.stream().filter(live::contains).toList();
+            table.addRow(
+                    partition.toString(),
+                    TopicQueries.formatIds(replicas),
+                    TopicQueries.formatIds(TopicQueries.nodeIds(
+                            Optional.ofNullable(state.elr()).orElse(List.of()))),
+                    TopicQueries.formatIds(up),
+                    up.isEmpty() ? "nothing" : "what the largest replica that is up has");
+        });
+        command.print(table);
+    }
+
+    private void printJson(Set<TopicPartition> recovered) throws Exception {
+        var partitions = describePartitions();
+        partitions.keySet().retainAll(recovered);
+        var objects = new ArrayList<Object>();
+        partitions.forEach((partition, state) -> objects.add(Json.object(
+                "topic", partition.topic(),
+                "partition", partition.partition(),
+                "leader", TopicQueries.hasLeader(state) ? state.leader().id() : null)));
+        command.print(Json.object("partitions", objects));
+    }
+}
