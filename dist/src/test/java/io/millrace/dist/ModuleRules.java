@@ -281,6 +281,7 @@ final class ModuleRules {
             "io/millrace/node/cluster/NodeCredentials",
             "io/millrace/node/startup/NodeConfig",
             "io/millrace/node/cluster/NodeRegistration",
+            "io/millrace/node/recovery/RecoverCommand",
             "io/millrace/node/StartCommand",
             "io/millrace/node/startup/SystemClock",
             "io/millrace/node/AotTraining",

@@ -212,7 +212,7 @@ public final class ClusterCommandSteps {
     public void removesOneOfTwoNodes(int id) {
         var refused = run("node", "remove", "" + id, "--yes").exits(ExitCode.FAILED);
         assertTrue(refused.err().contains("node remove " + id + " --fewer-copies"), refused.err());
-        var removed = run("node", "remove", "" + id, "--fewer-copies", "--yes");
+        var removed = run(Advice.lastIn(refused.err(), "--yes"));
         assertEquals("removed node " + id + "\n", removed.exits(ExitCode.OK).out());
     }
 

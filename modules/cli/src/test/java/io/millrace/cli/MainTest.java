@@ -81,6 +81,7 @@ class MainTest {
                 "cluster wait",
                 "cluster invite",
                 "cluster upgrade",
+                "cluster recover",
                 "node list",
                 "node cordon",
                 "node uncordon",

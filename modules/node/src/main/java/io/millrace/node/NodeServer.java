@@ -35,6 +35,9 @@ import io.millrace.node.partition.BlockedLoops;
 import io.millrace.node.partition.BrokerRuntime;
 import io.millrace.node.partition.LogDirUsage;
 import io.millrace.node.partition.PartitionTasks;
+import io.millrace.node.recovery.MetadataCopier;
+import io.millrace.node.recovery.RecoveryFiles;
+import io.millrace.node.recovery.RecoveryParticipant;
 import io.millrace.node.startup.AccessControlCheck;
 import io.millrace.node.startup.Administrator;
 import io.millrace.node.startup.CloseableStack;
@@ -48,6 +51,7 @@ import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.StartupProgress;
 import io.millrace.node.tls.OwnCertificate;
 import io.millrace.node.tls.TlsListeners;
+import io.millrace.quorum.ratis.RatisStorage;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.RecordScannerPool;
 import io.millrace.replica.Shard;
@@ -101,14 +105,20 @@ final class NodeServer implements AutoCloseable {
     private final CloseableStack resources;
     private final StartupBanner banner;
     private final CompletableFuture<String> removed;
+    private final CompletableFuture<Void> recovered;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     private NodeServer(
-            NodeConfig config, CloseableStack resources, StartupBanner banner, CompletableFuture<String> removed) {
+            NodeConfig config,
+            CloseableStack resources,
+            StartupBanner banner,
+            CompletableFuture<String> removed,
+            CompletableFuture<Void> recovered) {
         this.config = config;
         this.resources = resources;
         this.banner = banner;
         this.removed = removed;
+        this.recovered = recovered;
     }
 
     /// Starts a node. Returns when it is ready for clients.
@@ -118,16 +128,31 @@ final class NodeServer implements AutoCloseable {
     static NodeServer open(Map<String, String> texts, JoinOptions joinOptions, Clock clock)
             throws StartupException, InterruptedException {
         var config = NodeConfig.of(texts);
-        var resources = new CloseableStack();
         try {
-            return open(config, joinOptions, clock, resources);
-        } catch (StartupException e) {
-            resources.close();
-            throw FullDiskExplanation.explain(config.logDirs(), e, FullDiskExplanation.START_BYTES);
-        } catch (InterruptedException | RuntimeException e) {
-            resources.close();
-            throw e;
+            RatisStorage.requireDurableFiles();
+        } catch (IOException e) {
+            throw new StartupException(String.valueOf(e.getMessage()), e);
         }
+        while (true) {
+            var resources = new CloseableStack();
+            var recovered = new CompletableFuture<Void>();
+            try {
+                return open(config, joinOptions, clock, resources, recovered);
+            } catch (StartupException e) {
+                resources.close();
+                if (!recovered.isDone())
+                    throw FullDiskExplanation.explain(config.logDirs(), e, FullDiskExplanation.START_BYTES);
+                LOG.debug("the start begins again, with the recovered quorum", e);
+            } catch (InterruptedException | RuntimeException e) {
+                resources.close();
+                throw e;
+            }
+        }
+    }
+
+    /// Completes when a recovery has replaced the metadata quorum. Then this node has to start again.
+    CompletableFuture<Void> recovered() {
+        return recovered;
     }
 
     /// Completes with a reason when this node must shut down: it was removed from the cluster, or replaced by
@@ -137,7 +162,11 @@ final class NodeServer implements AutoCloseable {
     }
 
     private static NodeServer open(
-            NodeConfig initialConfig, JoinOptions joinOptions, Clock clock, CloseableStack resources)
+            NodeConfig initialConfig,
+            JoinOptions joinOptions,
+            Clock clock,
+            CloseableStack resources,
+            CompletableFuture<Void> recovered)
             throws StartupException, InterruptedException {
         var resolvedListeners = KafkaListeners.resolve(initialConfig, clock);
         var metrics = new PrometheusMetrics();
@@ -159,10 +188,20 @@ final class NodeServer implements AutoCloseable {
         progress.setLogDir(logDirectories::status);
         BlockedLoops.watch(loops, logDirectories::status);
         progress.startStage("metadata");
+        var recoveryFiles = openRecoveryFiles(config, identity);
         var partitionHandler = new DeferredFrameHandler();
         var peerNetwork = resources.push(PeerNetwork.open(config, credentials, loops, partitionHandler, clock));
         var quorum = resources.push(
                 peerNetwork.joinQuorum(new KafkaConfigSchema(config.values()), loops.control(), clock, START_TIMEOUT));
+        var recovery = new RecoveryParticipant(
+                recoveryFiles,
+                quorum,
+                task -> Thread.ofVirtual().name("recovery").start(task),
+                recovered);
+        var generationWatch = resources.push(peerNetwork.serveRecoveries(
+                recovery, loops, credentials.keyFile().key()));
+        generationWatch.start();
+        resources.push(new MetadataCopier(recovery, loops.control(), clock)).start();
         var endpoints = new ArrayList<>(listeners.advertisedEndpoints(config, peerNetwork.defaultHost()));
         endpoints.add(peerNetwork.endpoint());
         var incarnation = Uuid.randomUuid();
@@ -179,7 +218,8 @@ final class NodeServer implements AutoCloseable {
                 config.hasRack(),
                 logDirectories::status,
                 quorum,
-                loops.control());
+                loops.control(),
+                recovered::isDone);
         resources.push(registration::fence);
         markRegistered(logDirectories, pageCacheMarker, config);
         reportReturn(logDirectories, registration, config);
@@ -235,6 +275,7 @@ final class NodeServer implements AutoCloseable {
         PartitionTasks.awaitMetadata(shards, quorum);
         peerNetwork.registerHandler(PeerApi.DURABLE_OFFSETS, broker.durableOffsetsHandler());
         partitionHandler.setDelegate(broker.nodeFrameHandler());
+        generationWatch.awaitFirstCheck();
         registration.activate();
         AccessControlCheck.check(config.values(), quorum.image());
         AccessControlCheck.warnAboutOpenListeners(config.listeners(), config.values(), quorum.image());
@@ -296,7 +337,8 @@ final class NodeServer implements AutoCloseable {
                 configs.serverValues(quorum.image()).get(ServerSettings.AUTO_CREATE_TOPICS));
         var stopReason = quorum.peers().removed();
         peerNetwork.conflict().whenDetected(stopReason::complete);
-        return new NodeServer(config, resources, banner, stopReason);
+        recovery.markServing();
+        return new NodeServer(config, resources, banner, stopReason, recovered);
     }
 
     @Override
@@ -325,6 +367,15 @@ final class NodeServer implements AutoCloseable {
                     _ -> LogDirDependencies.forProduction(disk, clock, metrics, limits, config.fileThreads()));
         } catch (IOException e) {
             throw DataDirSetup.startupException(config.logDirs(), e);
+        }
+    }
+
+    private static RecoveryFiles openRecoveryFiles(NodeConfig config, NodeIdentity identity)
+            throws StartupException, InterruptedException {
+        try {
+            return RecoveryFiles.open(config.dataDir(), identity);
+        } catch (IOException e) {
+            throw DataDirSetup.startupException(config.dataDir(), e);
         }
     }
 

@@ -31,10 +31,12 @@ final class StartCommand {
         var settings = options.settings();
         for (var warning : settings.warnings()) LOG.info("{}", warning);
         var joinOptions = options.joinOptions(System.getenv());
-        try (var node = NodeServer.open(settings.texts(), joinOptions, new SystemClock())) {
-            System.out.println(bannerText(node, startNs));
-            System.out.flush();
-            awaitSignal(node);
+        for (boolean isFirst = true; ; isFirst = false) {
+            try (var node = NodeServer.open(settings.texts(), joinOptions, new SystemClock())) {
+                if (isFirst) System.out.println(bannerText(node, startNs));
+                System.out.flush();
+                if (!awaitRecovery(node)) return;
+            }
         }
     }
 
@@ -51,22 +53,31 @@ final class StartCommand {
         return node.banner().format(Main.commandName(), startupMs(startNs));
     }
 
-    private static void awaitSignal(NodeServer node) throws InterruptedException {
-        var signalled = new CountDownLatch(1);
+    /// Waits until the node has to start again, after a recovery of the quorum.
+    ///
+    /// @return false if a signal has stopped the node instead
+    private static boolean awaitRecovery(NodeServer node) throws InterruptedException {
+        var ending = new CountDownLatch(1);
         var stopped = new CountDownLatch(1);
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> {
-                            signalled.countDown();
-                            node.close();
-                            flushLog();
-                            stopped.countDown();
-                        },
-                        "stop"));
+        var hook = new Thread(
+                () -> {
+                    ending.countDown();
+                    node.close();
+                    flushLog();
+                    stopped.countDown();
+                },
+                "stop");
+        Runtime.getRuntime().addShutdownHook(hook);
         // the cluster has removed this node: shut down in order, with an exit code for failure
         var _ = node.removed().thenRun(() -> new Thread(() -> System.exit(1), "removed").start());
-        signalled.await();
-        stopped.await();
+        var _ = node.recovered().thenRun(ending::countDown);
+        ending.await();
+        try {
+            return Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException _) { // the process is ending, and the hook runs
+            stopped.await();
+            return false;
+        }
     }
 
     private static void flushLog() {

@@ -52,9 +52,9 @@ final class ControllerLocator {
     String explainAbsence(List<Integer> voters) {
         if (voters.isEmpty() || voters.equals(List.of(self))) return NO_CONTROLLER;
         if (voters.size() == 1)
-            return "There is no controller until node %d runs: it is the only voter. Start it, or try again."
+            return "There is no controller until node %d runs: it is the only voter. Start it, or try again. If it is lost for good: millrace cluster recover --dry-run"
                     .formatted(voters.getFirst());
-        return "There is no controller until more than half of the voters run: nodes %s. Start them, or try again."
+        return "There is no controller until more than half of the voters run: nodes %s. Start them, or try again. If most are lost for good: millrace cluster recover --dry-run"
                 .formatted(voters.stream().map(String::valueOf).collect(Collectors.joining(", ")));
     }
 

@@ -58,6 +58,11 @@ public final class PeerAddresses {
         merge(Map.of(node, address));
     }
 
+    /// Stores the address of this node, where commands on its machine find it even while there is no quorum.
+    public void updateOwn(HostPort address) {
+        merge(Map.of(self, address));
+    }
+
     /// Adds the nodes of a possibly outdated image, unless they are known already.
     void addMissing(ClusterImage image) {
         var missing = addressesIn(image);

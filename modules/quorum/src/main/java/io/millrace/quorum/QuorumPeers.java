@@ -383,6 +383,12 @@ public final class QuorumPeers {
         return heartbeatSender.hadQuorumContactWithin(time, index);
     }
 
+    /// The voters according to the Raft log of this node; empty while it has no open log. Thread-safe.
+    public List<Integer> votersOfOwnLog() {
+        var log = localVoter.log();
+        return log == null ? List.of() : log.state().voters();
+    }
+
     /// Whether `node` has stopped, and so many voters with it that there has been no quorum for
     /// [#QUORUM_LOST_AFTER]. For this node itself, whether there is no quorum for this reason. Thread-safe.
     ///

@@ -34,7 +34,11 @@ public enum PeerApi {
     /// Appends a batch to a partition if its log ends at a certain offset.
     CONDITIONAL_APPEND(20022),
     /// What a node has measured in the last hours.
-    SAMPLED_METRICS(20023);
+    SAMPLED_METRICS(20023),
+    /// What a node can contribute to a new metadata quorum.
+    DESCRIBE_SURVIVOR(20030),
+    /// Makes a node leave its metadata quorum for a new one.
+    RECOVER_QUORUM(20031);
 
     private static final int MIN_KEY = 20000;
     private static final PeerApi[] ALL = values();

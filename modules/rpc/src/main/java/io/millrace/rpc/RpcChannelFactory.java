@@ -31,6 +31,14 @@ public final class RpcChannelFactory {
         this.localIdentity = localIdentity;
     }
 
+    /// For a process that is no member of a cluster, but has its key. Nobody connects to it, so it has no address.
+    ///
+    /// @param maxLevel the highest feature level of a cluster that its release supports
+    public static RpcChannelFactory withoutCluster(Dialer dialer, ClusterKey key, int maxLevel) {
+        var self = new PeerIdentity(-1, "", new HostPort("", 0), maxLevel);
+        return new RpcChannelFactory(dialer, key, () -> self);
+    }
+
     /// From now on, requests are only sent to nodes that support this feature level of the cluster.
     public void requireLevel(int level) {
         clusterLevel = level;

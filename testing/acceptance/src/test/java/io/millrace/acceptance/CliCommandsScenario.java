@@ -1,5 +1,6 @@
 package io.millrace.acceptance;
 
+import io.millrace.cli.AdviceSteps;
 import io.millrace.cli.CliScenario;
 import io.millrace.cli.DlqCommandSteps;
 import io.millrace.cli.GroupCommandSteps;
@@ -62,6 +63,14 @@ class CliCommandsScenario {
     @MillraceOnly("Kafka has no views")
     void views(BrokerProcess broker) {
         new ViewCommandSteps(broker.bootstrap()).views();
+    }
+
+    @Test
+    @MillraceOnly("some of the commands are")
+    void advisedCommandsWork(BrokerProcess broker) {
+        var steps = new AdviceSteps(broker.bootstrap());
+        steps.advisedQueriesWork();
+        steps.advisedChangesHelp();
     }
 
     @Test

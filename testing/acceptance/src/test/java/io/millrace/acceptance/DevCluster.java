@@ -129,8 +129,14 @@ final class DevCluster implements AutoCloseable {
         restarted.put(node, ChildProcess.start("node " + node, home, command, new Millrace().environment()));
     }
 
-    /// Starts one more node with the command that `millrace cluster invite` prints.
+    /// Starts one more node, and waits until all nodes are up and all replicas in sync.
     void join() {
+        joinWithoutWaiting();
+        run("cluster", "wait");
+    }
+
+    /// Starts one more node with the command that `millrace cluster invite` prints, and waits until it is ready.
+    void joinWithoutWaiting() {
         var invitation = List.of(
                 Millrace.launcher().toString(),
                 "cluster",
@@ -147,12 +153,16 @@ final class DevCluster implements AutoCloseable {
             node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("is ready")));
             joinedAddresses.add(command.get(command.indexOf("--listen") + 1));
         }
-        run("cluster", "wait");
     }
 
     /// Runs a command of `bin/millrace`, which must succeed.
     void run(String... arguments) {
         Millrace.run(bootstrap(), arguments);
+    }
+
+    /// What a node that was restarted has logged.
+    List<String> logOfRestarted(int node) {
+        return Objects.requireNonNull(restarted.get(node), "not restarted").errorLines();
     }
 
     /// Sends SIGTERM to `millrace dev`, and returns when all nodes have stopped except restarted ones.

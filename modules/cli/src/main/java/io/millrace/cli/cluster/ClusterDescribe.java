@@ -58,6 +58,7 @@ final class ClusterDescribe extends AdminCommand {
             features.levels().forEach((name, level) -> out().println("feature     " + name + " " + level));
             out().println("");
             print(nodes.toTable());
+            if (controller == null) noteWithCommand("there is no controller: " + QuorumState.HINT);
             if (features.clusterLevels().filter(ClusterLevels::canRise).isPresent())
                 noteWithCommand("the upgrade to this release is not finished; see: millrace cluster upgrade --dry-run");
         }

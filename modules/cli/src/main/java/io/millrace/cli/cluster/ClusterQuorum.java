@@ -45,7 +45,7 @@ final class ClusterQuorum extends AdminCommand {
                 .orElseThrow(() -> new CommandException(
                         ExitCode.FAILED,
                         "the metadata quorum has no leader: more than half of its voters must be up",
-                        "see which nodes are up: millrace node list"));
+                        QuorumState.HINT));
         var rows = rows(quorum);
         if (json) {
             print(Json.object(

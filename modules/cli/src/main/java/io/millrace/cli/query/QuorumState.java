@@ -15,6 +15,10 @@ public final class QuorumState {
     /// Timeout for commands that show the quorum only as one detail among others.
     public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
+    /// What to do about a quorum without a leader.
+    public static final String HINT = "start the voters that are down; if most are lost for good, on the machine of a"
+            + " node that runs: millrace cluster recover --dry-run";
+
     private QuorumState() {}
 
     /// Empty if the quorum has no leader, or the cluster does not support the request.

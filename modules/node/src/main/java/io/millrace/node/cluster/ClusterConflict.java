@@ -42,6 +42,9 @@ public final class ClusterConflict implements PeerAuthenticationListener {
     private final long startNs;
     private final CompletableFuture<String> detected = new CompletableFuture<>();
 
+    /// Set by the main thread, and run on the event loops.
+    private volatile Runnable otherClusterListener = () -> {};
+
     /// @param isNewCluster whether this process has begun the cluster
     ClusterConflict(Path dataDir, PeerAddresses peerAddresses, boolean isNewCluster, Clock clock) {
         this.dataDir = dataDir;
@@ -85,6 +88,12 @@ public final class ClusterConflict implements PeerAuthenticationListener {
     @Override
     public void onOtherCluster(PeerIdentity node) {
         if (isNewAndAlone()) stop(node);
+        else otherClusterListener.run();
+    }
+
+    /// Sets what to run when a node of another cluster connects, and this node does not stop.
+    void setOtherClusterListener(Runnable listener) {
+        otherClusterListener = listener;
     }
 
     /// Whether this node has just begun its cluster, and no other one has joined.

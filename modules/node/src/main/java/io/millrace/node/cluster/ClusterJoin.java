@@ -7,6 +7,7 @@ import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.NetLimits;
+import io.millrace.node.recovery.Generation;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.JoinResult;
 import io.millrace.rpc.ClusterKey;
@@ -30,9 +31,6 @@ final class ClusterJoin {
 
     private static final String ADDRESS_HINT =
             "--join needs a node's address for other nodes, which it prints at startup (default port: 9093)";
-
-    /// No node connects to one that has no id yet.
-    private static final HostPort NO_ADDRESS = new HostPort("", 0);
 
     /// @param identity the cluster's id, and the id that it assigned to this node
     /// @param member   the member that responded
@@ -59,7 +57,7 @@ final class ClusterJoin {
                         case JoinResult.Admitted(int id, var member) -> {
                             checkAdvertisedAddress(memberAddress, member.clusterAddress());
                             LOG.info("joined cluster {} as node {}", member.clusterId(), id);
-                            return new Joined(new NodeIdentity(member.clusterId(), id), member);
+                            return new Joined(new NodeIdentity(Generation.clusterIdOf(member), id), member);
                         }
                         case JoinResult.Refused(boolean isFinal, var reason) -> {
                             if (isFinal || clock.monotonicNs() - startNs > JOIN_TIMEOUT.toNanos())
@@ -79,8 +77,7 @@ final class ClusterJoin {
 
     /// Channels of a node that does not belong to a cluster yet.
     static RpcChannelFactory channels(EventLoopGroup loops, ClusterKey key) {
-        var self = new PeerIdentity(-1, "", NO_ADDRESS, ClusterLevel.NEWEST.number());
-        return new RpcChannelFactory(loops, key, () -> self);
+        return RpcChannelFactory.withoutCluster(loops, key, ClusterLevel.NEWEST.number());
     }
 
     /// Refuses to join a remote member that advertises a loopback address: this node could not connect to it

@@ -6,6 +6,7 @@ import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.NetLimits;
+import io.millrace.node.recovery.Generation;
 import io.millrace.node.startup.StartupException;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerApi;
@@ -59,7 +60,8 @@ final class JoinOptionsCheck {
             throws StartupException {
         switch (connect(address, key, wait, clock)) {
             case RpcResult.Response(var member, var _) -> {
-                if (!member.clusterId().equals(identity.clusterId())) throw otherCluster(dataDir, identity, member);
+                if (!Generation.clusterIdOf(member).equals(identity.clusterId()))
+                    throw otherCluster(dataDir, identity, member);
             }
             case RpcResult.Failed(var _, var reason) ->
                 LOG.warn(

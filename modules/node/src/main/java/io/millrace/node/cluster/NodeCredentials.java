@@ -4,6 +4,7 @@ import io.millrace.disk.LocalDisk;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.model.Clock;
+import io.millrace.node.recovery.Generation;
 import io.millrace.node.startup.ClusterKeyFile;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.NodeConfig;
@@ -168,6 +169,7 @@ public record NodeCredentials(NodeIdentity identity, ClusterKeyFile keyFile, Ori
         var key = joinOptions.key().orElseThrow();
         var joined = ClusterJoin.join(joinOptions.memberAddress().orElseThrow(), key, clock);
         var keyFile = new ClusterKeyFile(key, false, joined.identity().nodeId());
+        Generation.of(joined.member()).write(config.dataDir());
         keyFile.write(config.dataDir());
         ClusterConflict.resolve(config.dataDir());
         return new NodeCredentials(joined.identity(), keyFile, new Origin.Joined(joined.member()));

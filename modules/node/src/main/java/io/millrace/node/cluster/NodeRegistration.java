@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -53,9 +54,11 @@ public final class NodeRegistration {
     private final Loop loop;
     private final int nodeId;
     private final Uuid incarnation;
+    private final BooleanSupplier isReplaced;
     private boolean isFenced;
 
-    private NodeRegistration(Quorum quorum, Loop loop, RegisterNode node) {
+    private NodeRegistration(Quorum quorum, Loop loop, RegisterNode node, BooleanSupplier isReplaced) {
+        this.isReplaced = isReplaced;
         this.quorum = quorum;
         this.loop = loop;
         this.nodeId = node.id();
@@ -67,10 +70,16 @@ public final class NodeRegistration {
     ///
     /// @param hasRack whether this process was started with a rack; otherwise the node keeps the one it had
     /// @param logDir  the current status of the log directory
+    /// @param isReplaced whether a recovery has replaced `quorum`. Then nothing waits for it any more
     public static NodeRegistration register(
-            RegisterNode node, boolean hasRack, Supplier<LogDirStatus> logDir, Quorum quorum, Loop loop)
+            RegisterNode node,
+            boolean hasRack,
+            Supplier<LogDirStatus> logDir,
+            Quorum quorum,
+            Loop loop,
+            BooleanSupplier isReplaced)
             throws StartupException, InterruptedException {
-        var registration = new NodeRegistration(quorum, loop, node);
+        var registration = new NodeRegistration(quorum, loop, node, isReplaced);
         while (true) {
             var image = quorum.image();
             var command = (hasRack ? node : node.keepingRackIn(image)).replacingNodeIn(image);
@@ -223,6 +232,7 @@ public final class NodeRegistration {
 
     private ControllerResponse submit(ControllerCommand command, Duration timeout)
             throws StartupException, InterruptedException {
+        if (isReplaced.getAsBoolean()) throw StartupException.of("a recovery has replaced the metadata quorum");
         return BlockingLoopCall.await(loop, () -> quorum.submit(command, loop), "the metadata quorum", timeout);
     }
 }

@@ -11,6 +11,9 @@ import io.millrace.net.Listener;
 import io.millrace.net.Loop;
 import io.millrace.node.cluster.NodeCredentials.Origin;
 import io.millrace.node.listener.KafkaListeners;
+import io.millrace.node.recovery.Generation;
+import io.millrace.node.recovery.GenerationWatch;
+import io.millrace.node.recovery.RecoveryParticipant;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.DeferredFrameHandler;
 import io.millrace.node.startup.NodeConfig;
@@ -20,6 +23,7 @@ import io.millrace.quorum.PeerAddresses;
 import io.millrace.quorum.Quorum;
 import io.millrace.quorum.QuorumContext;
 import io.millrace.quorum.ratis.RatisStorage;
+import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.PeerHandler;
 import io.millrace.rpc.PeerIdentity;
@@ -80,8 +84,10 @@ public final class PeerNetwork implements AutoCloseable {
             var defaultHost =
                     config.needsAdvertisedHost() ? AdvertisedHost.determine(identity.nodeId(), peerAddresses) : "";
             var advertisedAddress = advertisedAddress(config, defaultHost, address.getPort());
-            var self = new PeerIdentity(
-                    identity.nodeId(), identity.clusterId(), advertisedAddress, ClusterLevel.NEWEST.number());
+            if (!peerAddresses.others().isEmpty()) peerAddresses.updateOwn(advertisedAddress);
+            var qualifiedId = Generation.read(dataDir).qualify(identity.clusterId());
+            var self =
+                    new PeerIdentity(identity.nodeId(), qualifiedId, advertisedAddress, ClusterLevel.NEWEST.number());
             boolean isNewCluster = credentials.origin() instanceof Origin.NewCluster;
             var conflict = new ClusterConflict(dataDir, peerAddresses, isNewCluster, clock);
             var key = credentials.keyFile().key();
@@ -90,8 +96,7 @@ public final class PeerNetwork implements AutoCloseable {
                     identity.nodeId(),
                     identity.clusterId(),
                     credentials.keyFile().isFirstNode(),
-                    new RatisStorage(
-                            dataDir.resolve(DataDirSetup.METADATA_DIR), identity.clusterId(), identity.nodeId()),
+                    new RatisStorage(dataDir.resolve(DataDirSetup.METADATA_DIR), qualifiedId, identity.nodeId()),
                     new RpcChannelFactory(loops, key, () -> self),
                     peerServer,
                     peerAddresses);
@@ -143,6 +148,18 @@ public final class PeerNetwork implements AutoCloseable {
         } catch (IOException e) {
             throw new StartupException("the metadata log cannot be opened: " + e.getMessage(), e);
         }
+    }
+
+    /// Lets this node take part in recoveries of the quorum. The result has to be started.
+    ///
+    /// @param key the key of the cluster
+    public GenerationWatch serveRecoveries(RecoveryParticipant participant, EventLoopGroup loops, ClusterKey key) {
+        registerHandler(PeerApi.DESCRIBE_SURVIVOR, participant::onDescribe);
+        registerHandler(PeerApi.RECOVER_QUORUM, participant::onRecover);
+        var watch = new GenerationWatch(
+                participant, context.peerAddresses(), ClusterJoin.channels(loops, key), loops.control());
+        conflict.setOtherClusterListener(watch::onRefusedNode);
+        return watch;
     }
 
     /// Detects that another cluster has the address of this new one.

@@ -41,6 +41,11 @@ final class RatisGroupFiles {
         return dir.resolve(SNAPSHOTS);
     }
 
+    /// The segments of the log, ordered by their first index.
+    List<RatisSegment> segments() throws IOException {
+        return RatisSegment.listIn(dir.resolve(SEGMENTS));
+    }
+
     /// Tidies up, so that Ratis can open the files.
     ///
     /// @return [#COMPLETE]; or when entries are missing, the lowest index of a snapshot that has them. Then
@@ -53,7 +58,7 @@ final class RatisGroupFiles {
         int newestUsable = defects.indexOf("");
         long restored = newestUsable < 0 ? -1 : snapshots.get(newestUsable).index();
         long newest = snapshots.isEmpty() ? -1 : snapshots.getFirst().index();
-        var segments = withoutPurged(RatisSegment.listIn(dir.resolve(SEGMENTS)), restored);
+        var segments = withoutPurged(segments(), restored);
         long end = endOf(segments);
         long first = segments.isEmpty() ? newest + 1 : segments.getFirst().first();
         if (Math.max(restored, end) < newest) return newest;

@@ -116,10 +116,13 @@ public final class RatisMetadataLog implements MetadataLog {
         this.dir = dir;
         this.mayBootstrap = mayBootstrap;
         this.transport = transport;
-        this.groupId =
-                RaftGroupId.valueOf(UUID.nameUUIDFromBytes(("millrace:" + clusterId).getBytes(StandardCharsets.UTF_8)));
+        this.groupId = groupId(clusterId);
         this.files = new RatisGroupFiles(dir.resolve(groupId.getUuid().toString()));
         this.peerId = RatisPeerNames.peerId(nodeId);
+    }
+
+    static RaftGroupId groupId(String clusterId) {
+        return RaftGroupId.valueOf(UUID.nameUUIDFromBytes(("millrace:" + clusterId).getBytes(StandardCharsets.UTF_8)));
     }
 
     /// Loads the slowest classes of Ratis in advance. Optional: call it on an idle thread before a log is started,
@@ -147,6 +150,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public void start(Reader reader) throws IOException {
+        RatisStorage.requireDurableFiles();
         FileUtils.createDirectories(dir);
         restrictToOwner();
         refuseOtherGroups();

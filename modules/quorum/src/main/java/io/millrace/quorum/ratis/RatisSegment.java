@@ -1,5 +1,6 @@
 package io.millrace.quorum.ratis;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.FileUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +53,18 @@ record RatisSegment(Path path, long first, long last) {
 
     boolean isOpen() {
         return last == OPEN;
+    }
+
+    /// The entries up to the first one that is incomplete or damaged.
+    List<LogEntryProto> readEntries() throws IOException {
+        byte[] bytes = Files.readAllBytes(path);
+        var entries = new ArrayList<LogEntryProto>();
+        int start = HEADER_BYTES;
+        for (int end = endOfEntry(bytes, start); end > 0; end = endOfEntry(bytes, start)) {
+            entries.add(LogEntryProto.parseDelimitedFrom(new ByteArrayInputStream(bytes, start, end - start)));
+            start = end;
+        }
+        return entries;
     }
 
     /// Removes entries that were being written when the power failed. They were not synced, so they were never

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.apache.ratis.util.FileUtils;
 
 /// The directory and the threads of a Raft log on Apache Ratis.
 public final class RatisStorage implements VoterStorage {
@@ -31,6 +32,20 @@ public final class RatisStorage implements VoterStorage {
         this.dir = dir;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
+    }
+
+    /// Checks that Ratis will sync its directories, which depends on the order of the class path: see [FileUtils].
+    ///
+    /// @throws IOException when it will not; the message says what to do
+    public static void requireDurableFiles() throws IOException {
+        try {
+            FileUtils.requireReplacement();
+        } catch (NoSuchMethodError e) {
+            throw new IOException(
+                    "the class path has Apache Ratis before the module quorum, so a power failure could damage the"
+                            + " metadata: start with bin/millrace, or put the jar of quorum before ratis-common",
+                    e);
+        }
     }
 
     @Override

@@ -37,6 +37,9 @@ public interface FileUtils {
     /// The log of Ratis' file operations.
     Logger LOG = LoggerFactory.getLogger(FileUtils.class);
 
+    /// Does nothing. The class of Ratis lacks this method, so a call shows which class is loaded.
+    static void requireReplacement() {}
+
     /// Runs an operation that may fail for a moment, such as locking a directory that is just being closed.
     static <T> T attempt(CheckedSupplier<T, IOException> operation, Supplier<?> name) throws IOException {
         try {

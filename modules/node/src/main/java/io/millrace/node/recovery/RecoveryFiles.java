@@ -1,0 +1,183 @@
+package io.millrace.node.recovery;
+
+import io.millrace.certificate.SecretFile;
+import io.millrace.disk.LocalDisk;
+import io.millrace.log.directory.NodeIdentity;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.node.startup.DataDirSetup;
+import io.millrace.node.startup.RecursiveDelete;
+import io.millrace.quorum.OfflineMetadataLog;
+import io.millrace.quorum.ratis.RatisLogFiles;
+import io.millrace.quorum.ratis.RatisMetadataLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The files with which a node takes part in the recovery of the quorum. Thread-safe; the methods block.
+///
+/// | File | Contents |
+/// |---|---|
+/// | `cluster.recovery` | the [Generation] of the node |
+/// | `metadata.copy` | the metadata, while the node has no Raft log with it |
+/// | `metadata.recovered` | the metadata of a new quorum, until its voter has made a Raft log of it |
+/// | `metadata.before-recovery` | the Raft log that the node had before; never read |
+///
+/// Invariant: a node changes its generation by writing one file, after everything that it needs in the new
+/// generation is on the disk. The next start does the rest, and can be interrupted anywhere.
+public final class RecoveryFiles {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryFiles.class);
+
+    private final Path dataDir;
+    private final NodeIdentity identity;
+    private final Generation running;
+    private final Path logDir;
+    private final Path copyFile;
+    private final Path recoveredFile;
+
+    /// Differs from `running` when the node has to start again. Read by the main thread and the control loop.
+    private volatile Generation stored;
+
+    /// The index of the image in the copy, 0 without one of this generation; -1 until the file has been read.
+    private long copiedIndex = -1;
+
+    private RecoveryFiles(Path dataDir, NodeIdentity identity, Generation generation) {
+        this.dataDir = dataDir;
+        this.identity = identity;
+        this.running = generation;
+        this.stored = generation;
+        this.logDir = dataDir.resolve(DataDirSetup.METADATA_DIR);
+        this.copyFile = dataDir.resolve("metadata.copy");
+        this.recoveredFile = dataDir.resolve("metadata.recovered");
+    }
+
+    /// Completes a change of the generation. Called with the data directory locked, before the Raft log is opened.
+    public static RecoveryFiles open(Path dataDir, NodeIdentity identity) throws IOException, InterruptedException {
+        var files = new RecoveryFiles(dataDir, identity, Generation.read(dataDir));
+        if (files.running.number() > 0 && !files.log().exist()) {
+            files.setOldLogAside();
+            if (files.running.voter() == identity.nodeId() && Files.exists(files.recoveredFile)) files.createLog();
+        }
+        // the log must not be made a second time, after it has been used
+        if (Files.deleteIfExists(files.recoveredFile)) files.syncNames();
+        return files;
+    }
+
+    private RatisLogFiles log() {
+        return new RatisLogFiles(logDir, running.qualify(identity.clusterId()));
+    }
+
+    private void setOldLogAside() throws IOException {
+        if (!Files.exists(logDir)) return;
+        var backup = dataDir.resolve("metadata.before-recovery");
+        if (Files.exists(backup)) RecursiveDelete.deleteAll(backup);
+        Files.move(logDir, backup, StandardCopyOption.ATOMIC_MOVE);
+        syncNames();
+        LOG.info("the metadata log from before {} is in {} now, and can be deleted", running, backup);
+    }
+
+    private void createLog() throws IOException, InterruptedException {
+        var recovered = SurvivingMetadata.decode(Files.readAllBytes(recoveredFile));
+        if (recovered.generation() != running.number()) return;
+        var unfinished = dataDir.resolve("metadata.tmp");
+        if (Files.exists(unfinished)) RecursiveDelete.deleteAll(unfinished);
+        OfflineMetadataLog.create(
+                new RatisMetadataLog(unfinished, running.qualify(identity.clusterId()), identity.nodeId()),
+                recovered.image());
+        Files.move(unfinished, logDir, StandardCopyOption.ATOMIC_MOVE);
+        syncNames();
+    }
+
+    private void syncNames() throws IOException {
+        new LocalDisk().syncDirectory(dataDir);
+    }
+
+    /// The generation that this node was started in.
+    Generation running() {
+        return running;
+    }
+
+    Path dataDir() {
+        return dataDir;
+    }
+
+    NodeIdentity identity() {
+        return identity;
+    }
+
+    /// Whether this node belongs to a later generation than it was started in, and so has to start again.
+    boolean hasChanged() {
+        return !stored.equals(running);
+    }
+
+    /// Leaves the current quorum for good.
+    ///
+    /// @param current   the image in the memory of this node
+    /// @param recovered the metadata of the new quorum, if this node is its voter
+    /// @return false if this node belongs to a generation with this number or a higher one already
+    synchronized boolean enter(Generation next, ClusterImage current, Optional<SurvivingMetadata> recovered)
+            throws IOException {
+        if (next.number() <= stored.number()) return false;
+        // if the new quorum never begins, the next recovery needs this
+        var newest = SurvivingMetadata.newest(readAll(current));
+        if (newest.isPresent()) SecretFile.write(copyFile, newest.get().encode());
+        if (recovered.isPresent())
+            SecretFile.write(recoveredFile, recovered.get().encode());
+        next.write(dataDir);
+        stored = next;
+        return true;
+    }
+
+    /// All metadata of this node. A file that cannot be read must not prevent a recovery from the others.
+    ///
+    /// @param current the image in the memory of this node
+    synchronized List<SurvivingMetadata> readAll(ClusterImage current) {
+        var all = new ArrayList<SurvivingMetadata>();
+        var log = log();
+        try {
+            if (log.exist())
+                all.add(new SurvivingMetadata(running.number(), OfflineMetadataLog.read(log), log.lastAppendMs()));
+        } catch (IOException e) {
+            LOG.warn("the metadata log in {} is of no use for a recovery", logDir, e);
+        }
+        readCopy().ifPresent(all::add);
+        all.add(SurvivingMetadata.committed(running, current, 0));
+        return all;
+    }
+
+    private Optional<SurvivingMetadata> readCopy() {
+        if (!Files.exists(copyFile)) return Optional.empty();
+        try {
+            return Optional.of(SurvivingMetadata.decode(Files.readAllBytes(copyFile)));
+        } catch (IOException e) {
+            LOG.warn("{} is of no use for a recovery", copyFile, e);
+            return Optional.empty();
+        }
+    }
+
+    /// Stores a committed image, unless the copy is as new.
+    synchronized void updateCopy(ClusterImage image, long nowMs) throws IOException {
+        if (copiedIndex < 0)
+            copiedIndex = readCopy()
+                    .filter(copy -> copy.generation() == running.number())
+                    .map(copy -> copy.image().index())
+                    .orElse(0L);
+        if (hasChanged() || image.index() <= copiedIndex) return;
+        SecretFile.write(
+                copyFile, SurvivingMetadata.committed(running, image, nowMs).encode());
+        copiedIndex = image.index();
+    }
+
+    /// Deletes the copy, because the Raft log of this node has the metadata.
+    synchronized void deleteCopy() throws IOException {
+        if (hasChanged()) return;
+        Files.deleteIfExists(copyFile);
+        copiedIndex = 0;
+    }
+}
