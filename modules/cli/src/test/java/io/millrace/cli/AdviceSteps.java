@@ -31,8 +31,7 @@ public final class AdviceSteps {
                 "txn abort " + topic + " --yes",
                 "dlq list " + nothing,
                 "quota remove --user " + nothing,
-                "user delete " + nothing + " --yes",
-                "node remove 99 --yes")) follow(mistake);
+                "user delete " + nothing + " --yes")) follow(mistake);
         operator.delete(topic);
     }
 

@@ -112,7 +112,8 @@ class RecoveryScenario {
     private void startFormerMajority() {
         cluster.restart(2);
         cluster.restart(3);
-        succeed("cluster", "wait", "--timeout", "2m");
+        var wait = run("cluster", "wait", "--timeout", "2m");
+        assertEquals(0, wait.exitCode(), () -> wait.err() + cluster.logOfRestarted(2) + cluster.logOfRestarted(3));
         for (int node = 2; node <= 3; node++) {
             var log = String.join("\n", cluster.logOfRestarted(node));
             assertFalse(log.substring(0, log.indexOf("leaves the old one")).contains("is ready"), log);

@@ -51,6 +51,7 @@ public final class HttpListener implements AutoCloseable {
     private final AtomicInteger connections = new AtomicInteger();
     private final AtomicInteger idleConnections = new AtomicInteger();
     private final Set<TimedStreams> openStreams = ConcurrentHashMap.newKeySet();
+    private final Thread acceptor = Thread.ofVirtual().name("http-acceptor").unstarted(this::acceptConnections);
 
     /// The longest prefixes first. Replaced as a whole, and read by all connections.
     private volatile List<PrefixHandler> handlers = List.of();
@@ -97,7 +98,7 @@ public final class HttpListener implements AutoCloseable {
     }
 
     public void start() {
-        threads.execute(this::acceptConnections);
+        acceptor.start();
         threads.execute(this::endBlockedConnections);
     }
 
@@ -193,13 +194,17 @@ public final class HttpListener implements AutoCloseable {
         idleConnections.decrementAndGet();
     }
 
-    /// Stops listening, and interrupts the requests in progress, which closes their connections.
+    /// Stops listening, and interrupts the requests in progress, which closes their connections. The port is free
+    /// afterwards.
     @Override
     public void close() {
         try {
             socket.close();
+            acceptor.join(); // a thread that waits in accept keeps the port until it returns
         } catch (IOException e) {
             LOG.warn("the HTTP port could not be closed", e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
         threads.shutdownNow();
     }

@@ -294,4 +294,19 @@ class HttpListenerTest {
         }
         assertTrue(send("GET / HTTP/1.1\r\nConnection: close\r\n\r\n").startsWith("HTTP/1.1 200 "), "seed " + seed);
     }
+
+    /// A node starts again in the same process after a recovery of the quorum.
+    @Test
+    void thePortIsFreeWhenTheListenerIsClosed() throws IOException {
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        for (int round = 0; round < 200; round++) {
+            try (var reopened = HttpListener.bind(address, null, 0)) {
+                address = reopened.address();
+                reopened.start();
+                try (var refused = new Socket(address.getAddress(), address.getPort())) {
+                    assertEquals(-1, refused.getInputStream().read());
+                }
+            }
+        }
+    }
 }

@@ -104,9 +104,9 @@ public final class MonitoringServerStartup implements AutoCloseable {
         }
     }
 
-    /// Closes the server as soon as it is open. Does nothing if it could not be opened.
+    /// Waits until the server is open, and closes it. Does nothing if it could not be opened: [#url] reports that.
     @Override
     public void close() {
-        var _ = serverFuture.thenAccept(server -> server.ifPresent(MonitoringServer::close));
+        serverFuture.exceptionally(_ -> Optional.empty()).join().ifPresent(MonitoringServer::close);
     }
 }
