@@ -11,6 +11,7 @@ import io.millrace.metadata.image.ClusterImage;
 import java.util.Base64;
 import java.util.List;
 import javax.security.sasl.SaslException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,6 +54,18 @@ class ScramNamesTest {
     void anInvalidFirstMessageIsRefused(String message) {
         var server = exchange(new TestUser("ada", "secret", MECHANISM));
         assertInstanceOf(LoginStep.Refuse.class, server.respond(message.getBytes(UTF_8)));
+    }
+
+    @Test
+    void longMessagesDoNotOverflowTheStack() {
+        var user = new TestUser("ada", "secret", MECHANISM);
+        var extensions = ",x=y".repeat(15_000);
+        var longName = "n,,n=" + "a=2C".repeat(15_000) + ",r=1";
+        assertInstanceOf(LoginStep.Refuse.class, exchange(user).respond(longName.getBytes(UTF_8)));
+        var server = exchange(user);
+        assertInstanceOf(LoginStep.Continue.class, server.respond(("n,,n=ada,r=1" + extensions).getBytes(UTF_8)));
+        var answer = "c=biws,r=1" + extensions + ",p=AAAA";
+        assertInstanceOf(LoginStep.Refuse.class, server.respond(answer.getBytes(UTF_8)));
     }
 
     @ParameterizedTest

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// if it sends `tokenauth=true`, the secret of a delegation token; then the user name is the id of the token.
 final class ScramExchange implements SaslExchange {
 
+    /// Kafka's parser of the last message needs stack for each extension. Clients send some 200 bytes.
+    private static final int MAX_FINAL_BYTES = 1 << 10;
+
     /// What the client has to answer.
     ///
     /// @param messages the first message of each side, as they are signed
@@ -68,6 +71,7 @@ final class ScramExchange implements SaslExchange {
 
     @Override
     public LoginStep respond(byte[] message) {
+        if (challenge != null && message.length > MAX_FINAL_BYTES) return refuseUser("its last message is too long");
         try {
             return challenge == null
                     ? begin(ScramFirstMessage.parse(message))
