@@ -30,8 +30,7 @@ final class TokenExchange implements SaslExchange {
     public LoginStep respond(byte[] message) {
         if (refusal != null) return new LoginStep.Refuse(refusal, ERROR);
         try {
-            checkLimits(message);
-            var request = new OAuthBearerClientInitialResponse(message);
+            var request = parse(message);
             return switch (verifier.verify(request.tokenValue())) {
                 case Result.Valid valid -> accept(valid, request.authorizationId());
                 case Result.Invalid(var reason) -> refuse(reason);
@@ -39,6 +38,15 @@ final class TokenExchange implements SaslExchange {
             };
         } catch (SaslException e) {
             return new LoginStep.Refuse("the message with the token is malformed: " + e.getMessage(), ERROR);
+        }
+    }
+
+    private static OAuthBearerClientInitialResponse parse(byte[] message) throws SaslException {
+        checkLimits(message);
+        try {
+            return new OAuthBearerClientInitialResponse(message);
+        } catch (IllegalArgumentException e) { // Kafka's parser fails while it describes another scheme
+            throw new SaslException("it has no bearer token", e);
         }
     }
 

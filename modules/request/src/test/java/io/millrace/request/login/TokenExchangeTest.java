@@ -79,6 +79,11 @@ class TokenExchangeTest {
     }
 
     @Test
+    void anotherSchemeIsRefused() {
+        assertInstanceOf(LoginStep.Refuse.class, exchange.respond("n,,\1auth=Basic good\1\1".getBytes(UTF_8)));
+    }
+
+    @Test
     void aRefusalIsConfirmedByTheClient() throws SaslException {
         var client = new OAuthBearerSaslClient(new Token("stolen"));
         var step = assertInstanceOf(LoginStep.Continue.class, exchange.respond(client.evaluateChallenge(new byte[0])));
