@@ -6,6 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Starts Jazzer on a target. It needs a process of its own, because it instruments classes as they are loaded, and
 /// ends the process.
@@ -17,9 +19,31 @@ public final class Fuzzer {
     private static final String LIBRARIES =
             "com.squareup.wire.schema.internal.parser.**:com.nimbusds.**:org.apache.kafka.common.security.**";
 
+    /// Jazzer's detectors of injections and the like. They instrument the JDK, which takes seconds.
+    private static final String DETECTORS = Stream.of(
+                    "ClojureLangHooks",
+                    "Deserialization",
+                    "ExpressionLanguageInjection",
+                    "FilePathTraversal",
+                    "LdapInjection",
+                    "NamingContextLookup",
+                    "OsCommandInjection",
+                    "ReflectiveCall",
+                    "RegexInjection",
+                    "RegexRoadblocks",
+                    "ScriptEngineInjection",
+                    "ServerSideRequestForgery",
+                    "SqlInjection",
+                    "TemplateInjection",
+                    "UnsafeSanitizer",
+                    "XPathInjection",
+                    "XmlParserSsrfGuidance")
+            .map(name -> "com.code_intelligence.jazzer.sanitizers." + name)
+            .collect(Collectors.joining(":"));
+
     /// For how long a run is meant.
     enum Length {
-        /// Seconds: it saves the time to instrument libraries and to optimise code.
+        /// Seconds: it saves the time to instrument libraries and the JDK, and to optimise code.
         SHORT,
         LONG
     }
@@ -82,6 +106,7 @@ public final class Fuzzer {
                 "-timeout=" + TIMEOUT_SECONDS,
                 "-report_slow_units=" + TIMEOUT_SECONDS,
                 "-print_final_stats=1"));
+        if (length == Length.SHORT) command.add("--disabled_hooks=" + DETECTORS);
         command.addAll(options);
         return new ProcessBuilder(command).directory(folder.toFile());
     }
