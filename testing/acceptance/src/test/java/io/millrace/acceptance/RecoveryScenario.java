@@ -11,6 +11,7 @@ import io.millrace.cli.JsonTree;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,7 @@ class RecoveryScenario {
                 succeed("consume", "logs", "--partition", "" + kept).lines());
 
         replaceNodeWithOnlyReplica();
+        recoverAgainAndGiveUpTheOthers();
     }
 
     private void createOnEachNode(String topic) {
@@ -151,6 +153,27 @@ class RecoveryScenario {
         succeed(Advice.lastIn(advice("node"), "--yes"));
         succeed("produce", "clicks", "new", "--partition", "" + partition);
         assertEquals(0, api.get("cluster").get("offline_partitions").asInt());
+    }
+
+    private void recoverAgainAndGiveUpTheOthers() {
+        succeed("cluster", "wait", "--timeout", "2m");
+        cluster.kill9(2);
+        cluster.kill9(4);
+        try (var recovery = launch("cluster", "recover", "--yes")) {
+            var advised = Advice.allIn(String.join("\n", recovery.awaitSuccess().lines()));
+            assertEquals(3, advised.size(), recovery::transcript);
+            for (var command : advised)
+                succeed(Stream.concat(command.stream(), Stream.of("--yes")).toArray(String[]::new));
+        }
+        succeed("produce", "orders", "alone");
+        assertEquals(
+                List.of("before", "after", "alone"),
+                succeed("consume", "orders").lines());
+        assertEquals(
+                0,
+                api.get("cluster").get("problems").findValuesAsText("kind").stream()
+                        .filter(kind -> !kind.equals("disk"))
+                        .count());
     }
 
     /// What the REST API and the console advise about a problem.
