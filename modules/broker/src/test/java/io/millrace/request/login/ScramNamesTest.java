@@ -78,4 +78,15 @@ class ScramNamesTest {
         var answer = "c=biws,%s,p=%s".formatted(first.substring(0, first.indexOf(',')), proof);
         assertInstanceOf(LoginStep.Refuse.class, server.respond(answer.getBytes(UTF_8)));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",p=AAAA", ",p=!"})
+    void manyExtensionsDoNotOverflowTheStack(String end) {
+        var many = ",x=y".repeat(50_000);
+        var server = exchange(new TestUser("ada", "secret", MECHANISM));
+        var step = server.respond(("n,,n=ada,r=1" + many).getBytes(UTF_8));
+        if (!(step instanceof LoginStep.Continue(String first))) throw new AssertionError(step);
+        var answer = "c=biws," + first.substring(0, first.indexOf(',')) + many + end;
+        assertInstanceOf(LoginStep.Refuse.class, server.respond(answer.getBytes(UTF_8)));
+    }
 }

@@ -18,7 +18,6 @@ import javax.security.sasl.SaslException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
-import org.apache.kafka.common.security.scram.internals.ScramMessages.ClientFinalMessage;
 import org.apache.kafka.common.security.scram.internals.ScramMessages.ServerFinalMessage;
 import org.apache.kafka.common.security.scram.internals.ScramMessages.ServerFirstMessage;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +74,7 @@ final class ScramExchange implements SaslExchange {
         try {
             return challenge == null
                     ? begin(ScramFirstMessage.parse(message))
-                    : verify(challenge, new ClientFinalMessage(message));
+                    : verify(challenge, ScramFinalMessage.parse(new String(message, UTF_8)));
         } catch (SaslException e) {
             return refuseUser(String.valueOf(e.getMessage()));
         }
@@ -137,15 +136,16 @@ final class ScramExchange implements SaslExchange {
         }
     }
 
-    private LoginStep verify(Challenge asked, ClientFinalMessage answer) {
+    private LoginStep verify(Challenge asked, ScramFinalMessage answer) throws SaslException {
         if (!answer.nonce().equals(asked.nonce()))
             return refuseUser("the client has changed the nonce; it is known of librdkafka before 2.6.1");
-        var signed = (asked.messages() + "," + answer.clientFinalMessageWithoutProof()).getBytes(UTF_8);
+        var signed = (asked.messages() + "," + answer.signed()).getBytes(UTF_8);
+        var proof = answer.proof();
         var storedKey = asked.credential().storedKey();
         try {
             var signature = formatter.hmac(storedKey, signed);
-            boolean isCorrect = answer.proof().length == signature.length
-                    && MessageDigest.isEqual(storedKey, formatter.storedKey(signature, answer.proof()));
+            boolean isCorrect = proof.length == signature.length
+                    && MessageDigest.isEqual(storedKey, formatter.storedKey(signature, proof));
             if (!isCorrect) return refuseUser("wrong password");
             var own = new ServerFinalMessage(
                     null, formatter.hmac(asked.credential().serverKey(), signed));
