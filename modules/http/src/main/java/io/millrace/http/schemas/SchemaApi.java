@@ -10,6 +10,7 @@ import io.millrace.http.rest.route.RequestBodies;
 import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.http.rest.security.KafkaSessions;
 import io.millrace.http.rest.security.KafkaSessions.Credentials;
+import io.millrace.model.UserText;
 import io.millrace.model.access.AccessRules;
 import io.millrace.registry.rest.RegistryReply;
 import io.millrace.registry.rest.RegistryRequest;
@@ -152,7 +153,7 @@ public final class SchemaApi {
                 path.startsWith(PREFIX) ? path.substring(PREFIX.length()) : path,
                 query == null ? "" : query,
                 type == null ? "" : type,
-                new String(body, UTF_8));
+                text(body));
         var access = SchemaRights.of(rules, session);
         if (!permits.tryAcquire(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) return busy();
         try {
@@ -177,6 +178,15 @@ public final class SchemaApi {
         exchange.sendResponseHeaders(reply.status(), body.length == 0 ? -1 : body.length);
         try (var out = exchange.getResponseBody()) {
             out.write(body);
+        }
+    }
+
+    /// The body may be a file that curl sends as it is.
+    static String text(byte[] body) {
+        try {
+            return UserText.decode(body);
+        } catch (IOException _) {
+            return new String(body, UTF_8); // the registry says that it is not JSON
         }
     }
 }

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.http.server.HttpListener;
+import io.millrace.model.UserText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -84,5 +86,11 @@ class SchemaApiTest {
         var socket = new Socket(address.getAddress(), address.getPort());
         socket.getOutputStream().write(request.getBytes(UTF_8));
         return socket;
+    }
+
+    @Test
+    void aBodyMayBeAFileWithAByteOrderMark() {
+        for (var encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE))
+            assertEquals("{}\n", SchemaApi.text((UserText.MARK + "{}\r\n").getBytes(encoding)));
     }
 }
