@@ -133,6 +133,14 @@ class LauncherTest {
     }
 
     @Test
+    void bouncyCastleIsNotOnTheClassPath() throws Exception {
+        sandbox.jdk("jdk", "25.0.3");
+        Files.createFile(home.resolve("lib/org.bouncycastle.bcprov-jdk18on-1.jar"));
+        var out = sandbox.run(home, "start").out();
+        assertTrue(out.get(out.indexOf("-cp") + 1).endsWith("/lib/b.jar"), () -> String.join(" ", out));
+    }
+
+    @Test
     void moreOptionsComeLastAndACollectorReplacesOurs() throws Exception {
         sandbox.jdk("jdk", "25.0.3");
         sandbox.set("MILLRACE_JVM_OPTS", "-Xmx77m -Xlog:gc*");

@@ -37,7 +37,7 @@ class OpenSslKeysTest {
     }
 
     private static String openssl(String arguments) throws IOException, InterruptedException {
-        var process = new ProcessBuilder(("openssl " + arguments).split(" "))
+        var process = new ProcessBuilder(("openssl " + arguments).split(" ", -1))
                 .directory(dir.toFile())
                 .redirectErrorStream(true)
                 .start();

@@ -49,6 +49,7 @@ final class SaslTarget implements FuzzTarget {
         REQUEST
     }
 
+    private static final List<Mode> MODES = List.of(Mode.values());
     private static final String NONCE = "$NONCE";
     private static final Uuid TOKEN_ID = new Uuid(17, 4);
     private static final int MAX_REQUEST_HEAP_BYTES = 1 << 20;
@@ -101,7 +102,7 @@ final class SaslTarget implements FuzzTarget {
         if (input.length == 0) return;
         var rest = Arrays.copyOfRange(input, 1, input.length);
         var text = new String(rest, ISO_8859_1);
-        switch (Mode.values()[Math.floorMod(input[0], Mode.values().length)]) {
+        switch (MODES.get(Math.floorMod(input[0], MODES.size()))) {
             case PLAIN -> checkPlain(text);
             case SCRAM_256 ->
                 assertFalse(logIn("SCRAM-SHA-256", text.split("\n", -1)).hasUser());
@@ -197,6 +198,6 @@ final class SaslTarget implements FuzzTarget {
     }
 
     private static byte[] seed(Mode mode, String text) {
-        return FuzzTarget.withMode(List.of(Mode.values()).indexOf(mode), text.getBytes(ISO_8859_1));
+        return FuzzTarget.withMode(MODES.indexOf(mode), text.getBytes(ISO_8859_1));
     }
 }

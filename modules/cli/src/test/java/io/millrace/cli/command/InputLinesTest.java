@@ -59,7 +59,9 @@ class InputLinesTest {
                 "a\n\u00ef\u00bb\u00bfb\n"
             })
     void otherInputIsNotChanged(String bytes) throws Exception {
-        assertEquals(List.of(bytes.split("\n")), all(InputLines.open(stream(bytes)), ISO_8859_1));
+        assertEquals(
+                List.of(bytes.substring(0, bytes.length() - 1).split("\n", -1)),
+                all(InputLines.open(stream(bytes)), ISO_8859_1));
     }
 
     @Test
