@@ -588,9 +588,9 @@ class DelayRuntimeTest {
         fixture.applyRecords(new DiskQuotaExceeded("orders", true));
         fixture.advanceTime(1_000);
         assertEquals(List.of("b=2"), visible());
-        assertEquals(94_000, waitingBytes(), 7_000);
+        assertEquals(94_000, (double) waitingBytes(), 7_000);
         restart();
-        assertEquals(94_000, waitingBytes(), 7_000);
+        assertEquals(94_000, (double) waitingBytes(), 7_000);
         fixture.advanceTime(3_600_000);
         assertEquals(0, waitingBytes());
     }

@@ -144,7 +144,8 @@ final class Survivors implements AutoCloseable {
                 .entrySet()) {
             if (!(result.getValue() instanceof RpcResult.Response(var node, var body))) continue;
             var report = SurvivorReport.decode(node, body);
-            if (report.isServing() && report.generation().equals(plan.generation())) starting.remove(result.getKey());
+            if (report.isServing() && report.generation().equals(plan.generation()))
+                starting.remove(/* element */ result.getKey());
         }
         return starting;
     }
