@@ -82,23 +82,34 @@ public record DeadLetterOrigin(
         public String title() {
             return title;
         }
+
+        private boolean namesSource(Header header) {
+            return header.key().startsWith(prefix)
+                    && header.key().substring(prefix.length()).equals(topic);
+        }
     }
 
     /// Reads the headers of a dead letter; empty if they do not name its source.
+    ///
+    /// A writer appends its headers to those of the record, which its producer has chosen. So the last header
+    /// that names a source decides which writer it was.
     public static Optional<DeadLetterOrigin> of(List<Header> headers) {
-        for (var writer : Writer.values()) {
-            var topic = text(headers, writer, writer.topic);
-            if (topic.isEmpty()) continue;
-            return Optional.of(new DeadLetterOrigin(
-                    writer,
-                    topic,
-                    (int) number(headers, writer, writer.partition, Integer.MAX_VALUE),
-                    number(headers, writer, writer.offset, Long.MAX_VALUE),
-                    text(headers, writer, writer.group),
-                    (int) number(headers, writer, "delivery.count", Integer.MAX_VALUE),
-                    reason(text(headers, writer, writer.message), text(headers, writer, writer.exception))));
-        }
+        for (var header : headers.reversed())
+            for (var writer : Writer.values()) if (writer.namesSource(header)) return of(headers, writer);
         return Optional.empty();
+    }
+
+    private static Optional<DeadLetterOrigin> of(List<Header> headers, Writer writer) {
+        var topic = text(headers, writer, writer.topic);
+        if (topic.isEmpty()) return Optional.empty();
+        return Optional.of(new DeadLetterOrigin(
+                writer,
+                topic,
+                (int) number(headers, writer, writer.partition, Integer.MAX_VALUE),
+                number(headers, writer, writer.offset, Long.MAX_VALUE),
+                text(headers, writer, writer.group),
+                (int) number(headers, writer, "delivery.count", Integer.MAX_VALUE),
+                reason(text(headers, writer, writer.message), text(headers, writer, writer.exception))));
     }
 
     private static String reason(String message, String exception) {

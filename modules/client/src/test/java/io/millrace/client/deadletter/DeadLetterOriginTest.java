@@ -125,4 +125,18 @@ class DeadLetterOriginTest {
         assertEquals("dlq.billing", last.topic());
         assertEquals(shareGroup("orders"), last.sourceHeaders(headers));
     }
+
+    /// Frameworks keep the headers of a record, which its producer has chosen, and append their own.
+    @Test
+    void theHeadersOfAProducerDoNotHideThoseOfTheWriter() {
+        var topicHeaders = List.of(
+                "__dlq.errors.topic", "kafka_dlt-original-topic", "__connect.errors.topic", "__streams.errors.topic");
+        for (var forged : topicHeaders) {
+            for (var genuine : topicHeaders) {
+                var headers = List.of(header(forged, "payroll"), header(genuine, "orders"));
+                assertEquals(
+                        "orders", DeadLetterOrigin.of(headers).orElseThrow().topic(), forged + ", " + genuine);
+            }
+        }
+    }
 }
