@@ -25,7 +25,11 @@ public final class RedriveRights {
     private RedriveRights() {}
 
     /// Why dead letters that name `source` may be forged; empty if forging them gains nothing.
-    public static Optional<String> obstacle(AccessRules rules, ClusterImage image, String deadLetters, String source) {
+    ///
+    /// @param redriven the dead-letter topic, or a view of it
+    public static Optional<String> obstacle(AccessRules rules, ClusterImage image, String redriven, String source) {
+        var deadLetters =
+                image.view(redriven).map(view -> view.source(image).name()).orElse(redriven);
         var known = image.topic(deadLetters)
                 .map(topic -> image.provenance().deadLetterSources(topic.id()))
                 .orElse(DeadLetterSources.NONE);

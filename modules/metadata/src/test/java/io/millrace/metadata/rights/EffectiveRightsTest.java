@@ -167,6 +167,14 @@ class EffectiveRightsTest {
     }
 
     @Test
+    void aRedriveOfAViewGoesByTheWritersOfItsSource() {
+        cluster.create("acme.jobs.DLT").view("failed", "acme.jobs.DLT", "admin");
+        assertTrue(cluster.mayRedrive("failed", "acme.jobs"));
+        assertFalse(cluster.mayRedrive("failed", "prices"));
+        assertTrue(cluster.mayRedrive("acme.dead", "prices"), "nobody writes to the source of this view");
+    }
+
+    @Test
     void theNumberOfSourcesIsLimited() {
         var sources = IntStream.range(0, DeadLetterSources.MAX_SOURCES)
                 .mapToObj(i -> new DeadLetterSource(DeadLetterSource.Kind.CONSUMED, "g" + i, "t", Uuid.ONE_UUID, ""))
