@@ -1,6 +1,7 @@
 package io.millrace.broker.admin;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.quota.DiskQuota;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
 import io.millrace.model.retention.HeldRecords;
@@ -120,8 +121,8 @@ public final class DescribeLogDirsHandler
         if (!sources.isEmpty())
             copies.add(new Copies(sources, partition.metrics().sizeBytes()));
         DelayedAppends.waitingBytes(partition)
-                .forEach((id, bytes) ->
-                        image.topic(id).ifPresent(topic -> copies.add(new Copies(List.of(topic.name()), bytes))));
+                .forEach((id, bytes) -> image.topic(id)
+                        .ifPresent(topic -> copies.add(new Copies(DiskQuota.chargedTopics(image, topic), bytes))));
         return copies;
     }
 

@@ -5,6 +5,8 @@ import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.TopicPrefixes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -37,10 +39,16 @@ public final class DiskQuota {
     /// The prefixes for which a topic counts: those of its name, and for a dead-letter topic those of its sources.
     public static Set<String> countingPrefixes(ClusterImage image, TopicPrefixes prefixes, Topic topic) {
         if (topic.isInternal()) return Set.of();
-        var counting = new TreeSet<>(prefixes.of(topic.name()));
-        for (var source : image.provenance().deadLetterSources(topic.id()).chargedTopics())
-            counting.addAll(prefixes.of(source));
+        var counting = new TreeSet<String>();
+        for (var charged : chargedTopics(image, topic)) counting.addAll(prefixes.of(charged));
         return counting;
+    }
+
+    /// The name of a topic, and for a dead-letter topic also those of its sources.
+    public static List<String> chargedTopics(ClusterImage image, Topic topic) {
+        var names = new ArrayList<>(List.of(topic.name()));
+        names.addAll(image.provenance().deadLetterSources(topic.id()).chargedTopics());
+        return names;
     }
 
     /// The limit of one prefix in bytes, 0 if it has none.

@@ -38,7 +38,7 @@ public record DiskUse(SortedMap<String, Long> byPrefix, Map<PartitionId, Long> s
             var counting = DiskQuota.countingPrefixes(image, prefixes, topic);
             if (counting.isEmpty()) continue;
             long delayed = delayedBytes(topic.id(), loads);
-            for (var prefix : prefixes.of(topic.name())) byPrefixNow.merge(prefix, delayed, Long::sum);
+            for (var prefix : counting) byPrefixNow.merge(prefix, delayed, Long::sum);
             for (int i = 0; i < topic.partitions().size(); i++) {
                 var id = new PartitionId(topic.id(), i);
                 long size = size(id, topic.partitions().get(i), loads);

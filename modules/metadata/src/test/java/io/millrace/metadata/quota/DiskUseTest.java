@@ -88,4 +88,13 @@ class DiskUseTest {
         var use = DiskUse.UNKNOWN.after(image, PREFIXES, Map.of(1, load(100, 20, 3), 3, delaying));
         assertEquals(Map.of("acme.", 5_123L, "acme.test.", 3L, "empty.", 0L), use.byPrefix());
     }
+
+    @Test
+    void delayedDeadLettersCountForTheirSources() {
+        var source = new DeadLetterSource(DeadLetterSource.Kind.CONSUMED, "g", "acme.orders", ORDERS, "");
+        var record = new DeadLetterSourcesSet(OTHER, new DeadLetterSources(true, List.of(source), List.of()));
+        var delaying = new NodeLoad(-1, -1, Map.of(), Map.of(OTHER, 7L));
+        var use = DiskUse.UNKNOWN.after(image.after(List.of(record), 2), PREFIXES, Map.of(3, delaying));
+        assertEquals(Map.of("acme.", 7L, "acme.test.", 0L, "empty.", 0L), use.byPrefix());
+    }
 }
