@@ -11,12 +11,18 @@ import java.util.List;
 /// @param logEnd    the batch is refused with `OFFSET_OUT_OF_RANGE` unless the log ends at this offset; -1 for
 ///                  any. For a writer whose batch depends on all records before it
 /// @param withheld  the records that were taken out of the batch; see [PartitionExtension#withhold]
+/// @param isFromNode whether a node sends the batch, as it does with dead letters
 public record AppendOptions(
-        short acks, long timeoutMs, TransactionVerifier verifier, long logEnd, List<LogRecord> withheld) {
+        short acks,
+        long timeoutMs,
+        TransactionVerifier verifier,
+        long logEnd,
+        List<LogRecord> withheld,
+        boolean isFromNode) {
 
     /// For a batch that has all its records.
     public AppendOptions(short acks, long timeoutMs, TransactionVerifier verifier, long logEnd) {
-        this(acks, timeoutMs, verifier, logEnd, List.of());
+        this(acks, timeoutMs, verifier, logEnd, List.of(), false);
     }
 
     /// For a batch that may follow on any other.
@@ -31,6 +37,11 @@ public record AppendOptions(
 
     /// The same options for a batch out of which these records were taken.
     public AppendOptions withWithheld(List<LogRecord> records) {
-        return new AppendOptions(acks, timeoutMs, verifier, logEnd, records);
+        return new AppendOptions(acks, timeoutMs, verifier, logEnd, records, isFromNode);
+    }
+
+    /// The same options for a batch that a node sends.
+    public AppendOptions fromNode() {
+        return new AppendOptions(acks, timeoutMs, verifier, logEnd, withheld, true);
     }
 }

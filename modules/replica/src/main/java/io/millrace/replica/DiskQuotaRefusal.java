@@ -1,8 +1,10 @@
 package io.millrace.replica;
 
-import io.millrace.metadata.image.AccessControlImage;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.TopicPrefixes;
 import io.millrace.metadata.quota.DiskQuota;
 import io.millrace.replica.AppendResult.Refused;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +15,15 @@ final class DiskQuotaRefusal {
     private DiskQuotaRefusal() {}
 
     /// Null if the topic exceeds no quota. Called for each batch, so it must be fast while no quota is exceeded.
-    static @Nullable Refused find(AccessControlImage accessControl, String topic) {
+    ///
+    /// A dead-letter topic counts for the quotas of its sources, so they limit what clients write to it. Nodes go
+    /// on writing dead letters: otherwise groups could not get past them.
+    static @Nullable Refused find(ClusterImage image, Partition partition, AppendOptions options) {
+        var accessControl = image.accessControl();
         var exceeded = accessControl.exceededDiskQuotas();
         if (exceeded.isEmpty()) return null;
-        var prefixes = exceeded.of(topic);
+        var prefixes = exceeded.of(partition.topic());
+        if (prefixes.isEmpty() && !options.isFromNode()) prefixes = ofSources(exceeded, image, partition);
         if (prefixes.isEmpty()) return null;
         var prefix = prefixes.getFirst();
         return new Refused(
@@ -25,5 +32,13 @@ final class DiskQuotaRefusal {
                                 + " wait until retention does; an administrator raises the quota with: millrace quota set"
                                 + " %s=... --prefix %s")
                         .formatted(prefix, DiskQuota.limit(accessControl.quotas(), prefix), DiskQuota.NAME, prefix));
+    }
+
+    private static List<String> ofSources(TopicPrefixes prefixes, ClusterImage image, Partition partition) {
+        var sources = image.provenance().deadLetterSources(partition.id().topicId());
+        if (sources.all().isEmpty()) return List.of();
+        return sources.chargedTopics().stream()
+                .flatMap(source -> prefixes.of(source).stream())
+                .toList();
     }
 }

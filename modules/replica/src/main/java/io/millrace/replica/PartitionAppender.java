@@ -163,11 +163,11 @@ final class PartitionAppender implements PartitionExtension.Host {
     }
 
     @Override
-    public boolean canAppend(RecordBatch batch) {
+    public boolean canAppend(RecordBatch batch, AppendOptions options) {
         return log.producers().check(batch) instanceof ProducerStateTable.Check.Fresh
                 && lowestSequences.mayBeNext(batch)
                 && log.takesRecords()
-                && replication.diskQuotaRefusal(partition.topic()) == null;
+                && replication.diskQuotaRefusal(partition, options) == null;
     }
 
     @Override
@@ -186,7 +186,7 @@ final class PartitionAppender implements PartitionExtension.Host {
                 yield refused(new Refused(Errors.KAFKA_STORAGE_ERROR, log.refusalReason()), release);
             }
             case ProducerStateTable.Check.Fresh() -> {
-                var overQuota = isStored ? null : replication.diskQuotaRefusal(partition.topic());
+                var overQuota = isStored ? null : replication.diskQuotaRefusal(partition, options);
                 if (overQuota != null) yield refused(overQuota, release);
                 if (options.logEnd() >= 0 && options.logEnd() != log.endOffset())
                     yield refused(

@@ -44,7 +44,7 @@ public interface PartitionExtension {
         Promise<AppendResult> appendValid(RecordBatch batch, AppendOptions options, Runnable release);
 
         /// Whether [#appendInOrder] would append this batch now, and not refuse it or recognize it as a duplicate.
-        boolean canAppend(RecordBatch batch);
+        boolean canAppend(RecordBatch batch, AppendOptions options);
 
         /// Appends a batch when all batches that have to be appended before it are in the log.
         ///

@@ -267,8 +267,8 @@ final class ShardReplication {
 
     /// See [DiskQuotaRefusal].
     @Nullable
-    Refused diskQuotaRefusal(String topic) {
-        return DiskQuotaRefusal.find(image.get().accessControl(), topic);
+    Refused diskQuotaRefusal(Partition partition, AppendOptions options) {
+        return DiskQuotaRefusal.find(image.get(), partition, options);
     }
 
     /// Whether this node is in contact with the quorum, so that it may acknowledge records as committed.

@@ -121,16 +121,18 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
             AppendResult refusal = new Refused(Errors.NOT_LEADER_OR_FOLLOWER, "this node lacks the newest metadata");
             return Promise.completed(response(context, batches, Collections.nCopies(batches.size(), refusal)));
         }
+        boolean isFromNode = ConnectionState.isNode(context.connection());
+        var options = new AppendOptions(acks, request.timeoutMs());
         var results = (acks < -1 || acks > 1)
                 ? Promise.completed(refuseAcks(context, batches))
                 : append(
                         context,
                         batches,
                         new RequestOptions(
-                                new AppendOptions(acks, request.timeoutMs()),
+                                isFromNode ? options.fromNode() : options,
                                 request.transactionalId(),
                                 context.version(),
-                                ConnectionState.isNode(context.connection())));
+                                isFromNode));
         return results.flatMap(all -> delayIfNoSpace(context, all)).map(all -> response(context, batches, all));
     }
 

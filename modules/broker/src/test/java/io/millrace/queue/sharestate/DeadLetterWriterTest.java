@@ -17,6 +17,7 @@ import io.millrace.metadata.image.DeadLetterSources;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
+import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
@@ -33,6 +34,7 @@ import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import io.millrace.model.record.RecordReader;
 import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
+import io.millrace.replica.AppendResult;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.ShardContext;
 import io.millrace.request.ColdReads;
@@ -242,6 +244,24 @@ class DeadLetterWriterTest {
         assertEquals(
                 List.of("key=value 1 trace=t1 empty=null " + origin(1), "key=value 2 trace=t1 empty=null " + origin(2)),
                 deadLetters());
+    }
+
+    @Test
+    void aboveTheQuotaOfTheSourceOnlyNodesWriteDeadLetters() {
+        createDeadLetterTopic();
+        var source =
+                new DeadLetterSource(DeadLetterSource.Kind.CONSUMED, "billing", "orders", BrokerFixture.ORDERS, "");
+        fixture.applyRecords(
+                new DeadLetterSourcesSet(DEAD, new DeadLetterSources(false, List.of(source), List.of())),
+                new DiskQuotaExceeded("ord", true));
+        assertEquals(Errors.NONE, write(Map.of(), 0, 1));
+        var partition = Objects.requireNonNull(fixture.shards.owner(DEAD, 0).partitionIfOpen(DEAD, 0));
+        var batch = new BatchBuilder().add(new LogRecord(-1, 5, null, bytes("of a client"), List.of()));
+        var result = partition.append(batch.build(), (short) 1, () -> {});
+        fixture.advanceTime(100);
+        assertEquals(
+                Errors.POLICY_VIOLATION,
+                assertInstanceOf(AppendResult.Refused.class, result.value()).code());
     }
 
     @Test

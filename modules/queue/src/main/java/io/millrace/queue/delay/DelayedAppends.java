@@ -140,7 +140,7 @@ public final class DelayedAppends implements PartitionExtension {
             var first = queue.entries.getFirst();
             boolean mustStore = !first.options().withheld().isEmpty()
                     && host.appendRefusal(first.options().acks()) == null
-                    && host.canAppend(first.batch())
+                    && host.canAppend(first.batch(), first.options())
                     && !isOfOldProducer(first);
             if (mustStore) store(queue, first);
             else {
