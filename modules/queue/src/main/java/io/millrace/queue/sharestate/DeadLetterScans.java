@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.TopicCommand.ReportScannedDeadLetters;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.record.LogRecord;
@@ -19,9 +20,9 @@ import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -63,8 +64,7 @@ public final class DeadLetterScans {
         var image = shard.image();
         if (!image.level().includes(ClusterLevel.PROVENANCE)) return;
         for (var resource : image.configuredResources()) {
-            var setting = image.config(resource).get(TopicSettings.DEAD_LETTER_QUEUE.name());
-            if (setting == null || !TopicSettings.DEAD_LETTER_QUEUE.parse(setting)) continue;
+            if (!isDeadLetterTopic(image, resource)) continue;
             for (var id : shards.partitionsOf(shard, resource.name())) if (isDue(id)) pending.add(id);
         }
         if (!isRunning) scanNext();
@@ -101,7 +101,7 @@ public final class DeadLetterScans {
                 .thenAccept(chunk -> {
                     switch (chunk) {
                         case Chunk.Records(var letters, long next) -> {
-                            for (var letter : letters) claimedSource(letter).ifPresent(claimed::add);
+                            for (var letter : letters) claimed.addAll(claimedSources(shard.image(), letter));
                             Shards.execute(shard, () -> read(partition, next, end, claimed));
                         }
                         case Chunk.Failed(var code)
@@ -114,16 +114,25 @@ public final class DeadLetterScans {
                 });
     }
 
-    /// The last header is that of the node; earlier ones belong to the record. Only topics that exist count, which
-    /// also limits the number of names.
-    private Optional<String> claimedSource(LogRecord letter) {
-        return letter.headers().reversed().stream()
-                .filter(header -> header.key().equals(DeadLetterWriter.TOPIC_HEADER))
-                .findFirst()
-                .flatMap(header -> Optional.ofNullable(header.value()))
-                .flatMap(name ->
-                        shard.image().topic(UTF_8.decode(name.duplicate()).toString()))
-                .map(Topic::name);
+    /// The last header is that of the node; earlier ones belong to the record. If the record was a dead letter
+    /// itself, the header before names its source. Only topics that exist count, which also limits the number of
+    /// names.
+    static List<String> claimedSources(ClusterImage image, LogRecord letter) {
+        var sources = new ArrayList<String>();
+        for (var header : letter.headers().reversed()) {
+            if (!header.key().equals(DeadLetterWriter.TOPIC_HEADER)) continue;
+            var value = header.value();
+            var name = value == null ? "" : UTF_8.decode(value.duplicate()).toString();
+            if (image.topic(name).isEmpty()) break;
+            sources.add(name);
+            if (!isDeadLetterTopic(image, ConfigResource.topic(name))) break;
+        }
+        return sources;
+    }
+
+    private static boolean isDeadLetterTopic(ClusterImage image, ConfigResource topic) {
+        var setting = image.config(topic).get(TopicSettings.DEAD_LETTER_QUEUE.name());
+        return setting != null && TopicSettings.DEAD_LETTER_QUEUE.parse(setting);
     }
 
     private void report(Partition partition, Set<String> claimed) {
