@@ -1,6 +1,7 @@
 package io.millrace.registry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -125,5 +126,24 @@ class RegistryAccessTest {
                 40301,
                 client.errorCode("POST", "/compatibility/subjects/outer/versions", RegistryClient.request("\"int\"")));
         assertInstanceOf(ParseResult.Invalid.class, client.registry.schemaForReader(id, client.access));
+    }
+
+    @Test
+    void aRefusedRegistrationDoesNotShowWhatEarlierVersionsReferTo() {
+        var limited = client.access;
+        client.access = RegistryAccess.UNLIMITED;
+        client.register("inner", "{\"type\":\"enum\",\"name\":\"Inner\",\"symbols\":[\"HIDDEN\"]}");
+        var record = "{\"type\":\"record\",\"name\":\"Outer\",\"fields\":[{\"name\":\"a\",\"type\":%s}]}";
+        var first = RegistryClient.requestWithReference("AVRO", record.formatted("\"Inner\""), "Inner", "inner");
+        assertEquals(0, client.errorCode("POST", "/subjects/outer/versions", first));
+        var probe =
+                RegistryClient.request(record.formatted("{\"type\":\"enum\",\"name\":\"Inner\",\"symbols\":[\"A\"]}"));
+        var refusal = client.send("POST", "/subjects/outer/versions", probe).toString();
+        assertTrue(refusal.contains("HIDDEN"), refusal);
+
+        client.access = (action, subject) -> subject.equals("outer") || limited.allows(action, subject);
+        assertEquals(409, client.errorCode("POST", "/subjects/outer/versions", probe));
+        refusal = client.send("POST", "/subjects/outer/versions", probe).toString();
+        assertFalse(refusal.contains("HIDDEN"), refusal);
     }
 }

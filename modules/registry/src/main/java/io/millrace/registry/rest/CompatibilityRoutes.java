@@ -47,10 +47,8 @@ final class CompatibilityRoutes {
 
     private RegistryReply check(Call call, String subject, SchemaRequest request, List<SchemaVersion> earlier) {
         // the reasons name the fields of the earlier versions
-        for (var schema : earlier) {
-            var forbidden = ReferenceRights.findForbidden(rules.state(), call.access(), schema);
-            if (forbidden.isPresent()) return RegistryReply.forbidden(RegistryAccess.Action.READ, forbidden.get());
-        }
+        var forbidden = ReferenceRights.findForbiddenInAny(rules.state(), call.access(), earlier);
+        if (forbidden.isPresent()) return RegistryReply.forbidden(RegistryAccess.Action.READ, forbidden.get());
         boolean isVerbose = call.flag("verbose");
         return switch (rules.compatibility().check(subject, request, call.flag("normalize"), earlier)) {
             case Accepted<List<String>>(var _, var reasons) -> reply(reasons, isVerbose);

@@ -37,6 +37,14 @@ public final class ReferenceRights {
         return findForbidden(state, access, schema.subject(), schema.content().references());
     }
 
+    /// The same for several schemas.
+    static Optional<String> findForbiddenInAny(
+            RegistryState state, RegistryAccess access, List<SchemaVersion> schemas) {
+        return schemas.stream()
+                .flatMap(schema -> findForbidden(state, access, schema).stream())
+                .findFirst();
+    }
+
     private record Target(String subject, int version) {}
 
     private static List<Target> targets(String subject, List<SchemaReference> references) {

@@ -125,6 +125,16 @@ final class SubjectRoutes {
                     RegistryError.INVALID_SUBJECT, "'" + subject + "' is not a valid name for a subject.");
         }
         var decision = rules.registration().register(subject, request, call.flag("normalize"), call.flag("force"));
+        if (decision instanceof Refused<SchemaVersion>(var error, var _)
+                && error == RegistryError.INCOMPATIBLE_SCHEMA) {
+            // the reasons name the fields of the earlier versions
+            var forbidden = ReferenceRights.findForbiddenInAny(state, call.access(), state.activeVersions(subject));
+            if (forbidden.isPresent())
+                return RegistryReply.refusal(
+                        error,
+                        "The schema is not compatible with '%s'. Only users who may read the subject '%s' are told why."
+                                .formatted(subject, forbidden.get()));
+        }
         return RegistryReply.of(
                 decision,
                 schema -> SchemaJson.ofVersion(schema, schema.content().text()));
