@@ -3,9 +3,9 @@ package io.millrace.wire;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
+
 /// The index of the metadata that a leader must have before it appends the batch of another node, as a tagged
 /// field of Produce. A leader with older metadata would show dead letters by the rights for their earlier sources.
-
 public final class MetadataIndexField {
 
     /// Far above the tags that Kafka assigns.

@@ -3,6 +3,7 @@ package io.millrace.metadata.image;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+
 /// A topic of which a dead-letter topic has records. ACLs are for names, so the names stay valid when the topic is
 /// deleted.
 ///
@@ -10,7 +11,6 @@ import org.apache.kafka.common.Uuid;
 /// @param topic   the name of the topic that had the records, never that of a view
 /// @param topicId of the last topic with this name of which there are dead letters
 /// @param view    the view through which the group got the records; empty for none
-
 public record DeadLetterSource(Kind kind, String group, String topic, Uuid topicId, String view) {
 
     /// How the source is known.

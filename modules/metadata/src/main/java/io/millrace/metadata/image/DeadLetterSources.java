@@ -3,6 +3,7 @@ package io.millrace.metadata.image;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+
 /// Where the records of a dead-letter topic are from.
 ///
 /// Invariant: a node writes a dead letter only when its sources are committed here. Sources are never removed
@@ -11,7 +12,6 @@ import java.util.TreeSet;
 /// @param isAutomatic       whether the cluster has created the topic, with its first source. Other topics may
 ///                          have records from before
 /// @param scannedPartitions the partitions of such another topic whose earlier records were searched for sources
-
 public record DeadLetterSources(boolean isAutomatic, List<DeadLetterSource> all, List<Integer> scannedPartitions) {
 
     /// Those of all other topics.

@@ -5,13 +5,13 @@ import io.millrace.model.access.Client;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
+
 /// Whose records dead-letter topics and views have. Rights and disk quotas are derived from it. Only nodes write
 /// it, so it can be trusted, unlike headers and settings.
 ///
 /// @param deadLetterTopics by the id of the dead-letter topic
 /// @param viewCreators     by the id of the view. Views of administrators have no entry, nor have views from
 ///                         before [ClusterLevel#PROVENANCE]
-
 public record Provenance(Map<Uuid, DeadLetterSources> deadLetterTopics, Map<Uuid, Client> viewCreators) {
 
     static final Provenance NONE = new Provenance(Map.of(), Map.of());

@@ -1,8 +1,8 @@
 package io.millrace.metadata.image;
 
 import java.util.List;
-/// Encodes the parts of the [Provenance], for the metadata log and for commands.
 
+/// Encodes the parts of the [Provenance], for the metadata log and for commands.
 public final class ProvenanceCodec {
 
     /// The position is the code: never reorder them.

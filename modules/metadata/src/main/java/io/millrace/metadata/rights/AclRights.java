@@ -6,8 +6,8 @@ import io.millrace.model.access.AclSet;
 import io.millrace.model.access.Client;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
-/// What the ACLs alone allow one client.
 
+/// What the ACLs alone allow one client.
 record AclRights(AccessRules rules, AclSet acls, Client client) {
 
     AccessDecision decide(Operation operation, ResourceType type, String name) {

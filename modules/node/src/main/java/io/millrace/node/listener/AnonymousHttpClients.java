@@ -2,6 +2,7 @@ package io.millrace.node.listener;
 
 import java.net.InetAddress;
 import java.util.List;
+
 /// Which clients of the HTTP port need no login.
 ///
 /// An address does not say who a client is: behind a proxy on this machine, all clients are local. So if any
@@ -10,7 +11,6 @@ import java.util.List;
 /// @param openListeners the addresses of the listeners that ask for neither a login nor a certificate
 /// @param hasLogins     whether there are other listeners
 /// @param isPermitted   the value of `http.anonymous.ok`
-
 public record AnonymousHttpClients(List<InetAddress> openListeners, boolean hasLogins, boolean isPermitted) {
 
     public AnonymousHttpClients {

@@ -12,9 +12,9 @@ import io.millrace.model.access.ResourceType;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+
 /// The ACLs of a dead-letter topic that is created before the upgrade of the cluster is complete. Afterwards its
 /// rights are derived, and it gets no ACLs.
-
 final class DeadLetterAcls {
 
     private static final AccessRules CLOSED = new AccessRules(Set.of(), false);
