@@ -71,10 +71,10 @@ class ErrorTextsTest {
 
         public static void main(String[] args) throws Exception {
             var disk = new LocalDisk();
-            // a node has its classes in open jars, and has called the C library before anything fails
+            // a node has its classes in open jars, but may not have called the C library yet
             for (var name : List.of("Errno", "Errno$Texts", "ErrorTexts"))
                 Class.forName("io.millrace.model.system." + name, false, Errno.class.getClassLoader());
-            var _ = List.of(TransientDiskException.class, DiskFullException.class, GradualDeletion.IS_SUPPORTED);
+            var _ = List.of(TransientDiskException.class, DiskFullException.class);
 
             print(withoutDescriptors(disk));
             try (var file = disk.openToAppend(FULL)) {

@@ -9,6 +9,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
+import java.lang.foreign.SymbolLookup;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
@@ -18,6 +19,10 @@ import java.util.Map;
 final class ErrorTexts {
 
     private static final int MAX_TEXT_BYTES = 256;
+
+    /// musl accepts this name too. The library is loaded already, so opening it takes no file descriptor.
+    /// The linker's default lookup opens a file at its first use, which fails when too many files are open.
+    private static final String C_LIBRARY = "libc.so.6";
 
     private ErrorTexts() {}
 
@@ -47,8 +52,10 @@ final class ErrorTexts {
     /// A function as the dynamic linker binds it in this process; address 0 if there is none.
     @SuppressWarnings("restricted") // the launcher permits it
     private static MemorySegment find(Linker linker, Arena arena, String name) throws Throwable {
-        var dlsym = linker.downcallHandle(
-                linker.defaultLookup().findOrThrow("dlsym"), FunctionDescriptor.of(ADDRESS, ADDRESS, ADDRESS));
+        var address = SymbolLookup.libraryLookup(C_LIBRARY, arena)
+                .find("dlsym")
+                .orElseGet(() -> linker.defaultLookup().findOrThrow("dlsym")); // glibc before 2.34 has it in libdl
+        var dlsym = linker.downcallHandle(address, FunctionDescriptor.of(ADDRESS, ADDRESS, ADDRESS));
         return (MemorySegment) dlsym.invokeExact(MemorySegment.NULL, arena.allocateFrom(name));
     }
 
