@@ -36,21 +36,23 @@ public final class RecoveredMetadata {
     /// @param last      the newest metadata that has survived
     /// @param voter     the only voter of the new quorum
     /// @param survivors the nodes that are running
-    public static ClusterImage of(ClusterImage last, int voter, Collection<Integer> survivors) {
+    /// @param gaps      one for the quorum of `last`, and one for each later quorum that may have begun
+    public static ClusterImage of(ClusterImage last, int voter, Collection<Integer> survivors, int gaps) {
         var records = new ArrayList<MetadataRecord>();
         long highestNodeId = Math.max(last.properties().nextNodeId() - 1, Collections.max(survivors));
-        records.add(new NodeIdAllocated(Math.toIntExact(highestNodeId + NODE_ID_GAP)));
-        records.add(new ProducerIdsAllocated(voter, last.properties().nextProducerId() + PRODUCER_ID_GAP));
+        records.add(new NodeIdAllocated(Math.toIntExact(highestNodeId + (long) gaps * NODE_ID_GAP)));
+        records.add(new ProducerIdsAllocated(voter, last.properties().nextProducerId() + gaps * PRODUCER_ID_GAP));
         records.add(new VotersChanged(List.of(voter)));
         for (var node : last.nodes()) records.add(new NodeRegistered(node.withState(NodeState.FENCED)));
-        records.addAll(new LeaderAndIsrRules(last).applyToAll((_, state) -> recover(state, survivors)));
+        int epochGap = Math.multiplyExact(gaps, EPOCH_GAP);
+        records.addAll(new LeaderAndIsrRules(last).applyToAll((_, state) -> recover(state, survivors, epochGap)));
         return last.after(records, last.index());
     }
 
     /// The partition continues with the records of its complete survivors. Other nodes may have got more records
     /// since, which they must be able to truncate, so they are not eligible. If no survivor is complete, the
     /// partition waits for a complete replica, or for an unclean election.
-    private static PartitionState recover(PartitionState state, Collection<Integer> survivors) {
+    private static PartitionState recover(PartitionState state, Collection<Integer> survivors, int epochGap) {
         var complete = state.replicas().stream()
                 .filter(LeaderAndIsrRules.completeReplicas(state)::contains)
                 .toList();
@@ -60,8 +62,8 @@ public final class RecoveredMetadata {
                 List.of(),
                 surviving.isEmpty() ? complete : surviving,
                 PartitionState.NO_LEADER,
-                Math.addExact(state.leaderEpoch(), EPOCH_GAP),
-                Math.addExact(state.partitionEpoch(), EPOCH_GAP),
+                Math.addExact(state.leaderEpoch(), epochGap),
+                Math.addExact(state.partitionEpoch(), epochGap),
                 state.move());
     }
 }

@@ -15,9 +15,10 @@ import java.util.stream.Collectors;
 ///
 /// @param generation the new one; its voter is the node with the newest metadata
 /// @param last       that metadata
+/// @param lastNumber the number of the generation that has decided it
 /// @param storedMs   when a survivor last stored a change of the metadata, on the wall clock; 0 if unknown
 /// @param survivors  the running nodes, in ascending order
-record RecoveryPlan(Generation generation, ClusterImage last, long storedMs, List<Integer> survivors) {
+record RecoveryPlan(Generation generation, ClusterImage last, int lastNumber, long storedMs, List<Integer> survivors) {
 
     /// A partition that has no leader after the recovery.
     ///
@@ -71,6 +72,7 @@ record RecoveryPlan(Generation generation, ClusterImage last, long storedMs, Lis
         return new RecoveryPlan(
                 new Generation(number + 1, voter.node()),
                 newest.image(),
+                newest.generation(),
                 storedMs,
                 members.stream().map(SurvivorReport::node).toList());
     }
@@ -99,9 +101,10 @@ record RecoveryPlan(Generation generation, ClusterImage last, long storedMs, Lis
         }
     }
 
-    /// The metadata with which the new quorum begins.
+    /// The metadata with which the new quorum begins. An earlier recovery may have begun a quorum from the same
+    /// metadata, of which the survivors know only the number.
     ClusterImage recovered() {
-        return RecoveredMetadata.of(last, generation.voter(), survivors);
+        return RecoveredMetadata.of(last, generation.voter(), survivors, generation.number() - lastNumber);
     }
 
     /// The nodes of the cluster that do not run, in ascending order.

@@ -16,6 +16,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.quorum.LoggedMetadata;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +85,29 @@ class RecoveryPlanTest {
 
         assertEquals(new Generation(2, 4), plan.generation());
         assertEquals(7, plan.last().index());
+    }
+
+    /// Node 1 began the first recovery and has worked alone, before node 2 got any metadata from it.
+    @Test
+    void aSecondRecoveryFromTheSameMetadataSkipsWhatTheFirstMayHaveUsed() throws RecoveryException {
+        var survivor = voter(2, 3, 40);
+        var first = RecoveryPlan.of(List.of(voter(1, 3, 40), survivor));
+        var second = RecoveryPlan.of(
+                List.of(new SurvivorReport(2, first.generation(), false, false, List.of(), survivor.metadata())));
+
+        assertSkipsAgain(first, second, image -> image.properties().nextProducerId());
+        assertSkipsAgain(first, second, image -> image.properties().nextNodeId());
+        assertSkipsAgain(first, second, image -> logs(image).leaderEpoch());
+        assertSkipsAgain(first, second, image -> logs(image).partitionEpoch());
+    }
+
+    private static PartitionState logs(ClusterImage image) {
+        return image.topic("logs").orElseThrow().partitions().getFirst();
+    }
+
+    private static void assertSkipsAgain(RecoveryPlan first, RecoveryPlan second, ToLongFunction<ClusterImage> next) {
+        long gap = next.applyAsLong(second.recovered()) - next.applyAsLong(first.recovered());
+        assertTrue(gap >= 100, "the gap is " + gap);
     }
 
     @Test
