@@ -87,8 +87,7 @@ final class ReplicaFixture implements AutoCloseable {
         this(dir, null, reader, filter, Peers.NONE);
     }
 
-    private ReplicaFixture(
-            Path dir, @Nullable FaultyDisk secondDisk, RecordReader reader, BatchFilter filter, Peers peers)
+    ReplicaFixture(Path dir, @Nullable FaultyDisk secondDisk, RecordReader reader, BatchFilter filter, Peers peers)
             throws IOException {
         this.dir = dir;
         var dirs = secondDisk == null ? List.of(dir) : List.of(dir, dir.resolve(SECOND));
