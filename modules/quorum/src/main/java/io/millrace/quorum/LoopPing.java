@@ -7,8 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Finds out whether the event loops of this node keep up. Heartbeats arrive on them, so a loop that is busy or waits
-/// for
-/// a disk makes other nodes seem silent. Runs on the quorum loop.
+/// for a disk makes other nodes seem silent. Runs on the quorum loop.
 final class LoopPing {
 
     /// A loop that is blocked for longer does not excuse other nodes any more: they have connected to other loops.

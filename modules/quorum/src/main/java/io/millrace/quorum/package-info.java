@@ -17,8 +17,7 @@
 ///
 /// - Entry point: [Quorum], [QuorumContext], [QuorumPeers], [JoinResult], [QuorumView]
 /// - Controller on this node: [LocalController], [ControllerTerm], [NodeLivenessMonitor], [NodeSessions],
-///   [LoopPing],
-///   [VoterReconfiguration], [ReplicaRemovals], [DiskAwareElections]
+///   [LoopPing], [VoterReconfiguration], [ReplicaRemovals], [DiskAwareElections]
 /// - Balancing the cluster: [ClusterBalancer], [BalanceContext], [LoadQuery], [NodeAbsences]
 /// - Disk quotas: [DiskQuotaMonitor], [DiskQuotaMetrics]
 /// - Controller on another node: [ControllerLocator], [ControllerForwarder], [HeartbeatSender], [MetadataFetcher]

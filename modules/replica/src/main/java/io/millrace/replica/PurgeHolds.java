@@ -6,8 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 
 /// Keeps compaction from purging tombstones and markers that a node is about to copy. Otherwise a copy that takes
-/// longer
-/// than `delete.retention.ms` would start anew for ever. Nothing is lost without a hold: see [PurgeCheck].
+/// longer than `delete.retention.ms` would start anew for ever. Nothing is lost without a hold: see [PurgeCheck].
 final class PurgeHolds {
 
     /// A node that has copied nothing for this long holds nothing.

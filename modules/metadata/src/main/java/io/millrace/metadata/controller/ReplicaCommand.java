@@ -108,6 +108,7 @@ public sealed interface ReplicaCommand extends ControllerCommand {
 
         /// Elects any live replica of a partition without leader, even if records are lost.
         UNCLEAN,
+
         /// Elects the largest live replica of a partition without leader, even if records are lost. If no replica
         /// is live, the partition starts over on other nodes, without records.
         RECOVERY

@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 
 /// Checks that a replica of a compacted partition gives a reader the same table as all batches that were ever
-/// committed,
-/// and so the same table as every other replica (R18).
+/// committed, and so the same table as every other replica (R18).
 final class TableCheck {
 
     private TableCheck() {}
