@@ -95,7 +95,10 @@ public final class ListenerTls implements TlsEngineFactory {
         this.loaded = loaded;
     }
 
-    /// @throws StartupException when the settings or the files are invalid, or the certificate is not valid now
+    /// A certificate that is not valid now is only reported: other nodes need the replicas of this one, and the
+    /// certificate can be renewed while it runs.
+    ///
+    /// @throws StartupException when the settings or the files are invalid
     public static ListenerTls load(String listener, ConfigValues values) throws StartupException {
         return load(listener, values, new SystemClock());
     }
@@ -104,11 +107,12 @@ public final class ListenerTls implements TlsEngineFactory {
         var source = Source.read(values, listener);
         try {
             var loaded = loadSource(source);
-            var problem = loaded.keys.periodProblem(Instant.ofEpochMilli(clock.wallMs()));
-            if (problem.isPresent())
-                throw StartupException.usage(
-                        "listener %s: %s, so clients would refuse it; replace it, or correct the clock"
-                                .formatted(listener, problem.get()));
+            loaded.keys
+                    .periodProblem(Instant.ofEpochMilli(clock.wallMs()))
+                    .ifPresent(problem -> LOG.error(
+                            "listener {}: {}, so clients refuse it; replace it, or correct the clock",
+                            listener,
+                            problem));
             return new ListenerTls(listener, clock, source, loaded);
         } catch (KafkaException e) {
             throw StartupException.usage("listener %s: %s".formatted(listener, reason(e)), e);

@@ -87,9 +87,6 @@ class KeyRenewalTest {
 
     private void assertRefused(String type, CertifiedKey key, String reason) throws Exception {
         var settings = save(type, key);
-        var atStart = String.valueOf(
-                assertThrows(StartupException.class, () -> load(settings)).getMessage());
-        assertTrue(atStart.contains(reason), atStart);
         var tls = load(save(type, first));
         var problem = tls.findProblem(ConfigValues.of(settings)).orElse("");
         assertTrue(problem.contains(reason), problem);
@@ -100,7 +97,13 @@ class KeyRenewalTest {
     @ParameterizedTest
     @ValueSource(strings = {"PEM", "PKCS12", "JKS"})
     void theKeyMustBelongToTheCertificate(String type) throws Exception {
-        assertRefused(type, new CertifiedKey(first.key(), issue(0).chain()), "does not belong to its certificate");
+        var mixed = new CertifiedKey(first.key(), issue(0).chain());
+        var reason = "does not belong to its certificate";
+        var settings = save(type, mixed);
+        var atStart = String.valueOf(
+                assertThrows(StartupException.class, () -> load(settings)).getMessage());
+        assertTrue(atStart.contains(reason), atStart);
+        assertRefused(type, mixed, reason);
     }
 
     @ParameterizedTest
@@ -111,6 +114,13 @@ class KeyRenewalTest {
     })
     void theCertificateMustBeValidNow(String type, int day, String reason) throws Exception {
         assertRefused(type, issue(day), reason);
+    }
+
+    @Test
+    void aNodeStartsWithAnExpiredCertificateAndRenewsIt() throws Exception {
+        var tls = load(save("PEM", issue(-3)));
+        tls.renew(ConfigValues.of(save("PEM", first)));
+        assertUses(first, tls);
     }
 
     @Test
