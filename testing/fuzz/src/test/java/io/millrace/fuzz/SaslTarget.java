@@ -153,7 +153,7 @@ final class SaslTarget implements FuzzTarget {
                 CLOCK,
                 work -> isSlow ? new Promise<>() : Promise.completed(work.get()));
         assertEquals(0, login.start(mechanism, false).errorCode());
-        var nonce = "";
+        var nonce = NONCE; // the first message is sent as it is
         for (var message : messages) {
             var response = login.respond(message.replace(NONCE, nonce).getBytes(ISO_8859_1), 0);
             if (!response.isDone() || login.hasUser()) break;
