@@ -416,6 +416,13 @@ public final class CliScenario {
         } finally {
             Files.delete(file);
         }
+        run("\uFEFFa\r\n", List.of("produce", topic)).exits(ExitCode.OK);
+        run("\uFEFFb\r\n", List.of("produce", topic, "--text-file")).exits(ExitCode.OK);
+        run("\uFEFF{\"value\":\"c\"}\r\n", List.of("produce", topic, "--format", "json"))
+                .exits(ExitCode.OK);
+        assertEquals(
+                "\uFEFFa\r\nb\nc\n",
+                run("consume", topic, "--from", "1").exits(ExitCode.OK).out());
         delete(topic);
     }
 

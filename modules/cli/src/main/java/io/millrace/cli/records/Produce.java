@@ -47,9 +47,8 @@ import picocli.CommandLine.Parameters;
             "          millrace consume a --json | millrace produce b --format json",
             "JSON input, one object per line: {\"key\",\"value\",\"headers\",\"partition\",\"timestamp\"}; only value"
                     + " is",
-            "required, null is a tombstone, keyBase64 and valueBase64 take bytes.",
-            "Input that begins with a byte-order mark, in UTF-16, or with a line that ends in CR is read as such a",
-            "text file. All other input, and each --file, is sent byte for byte.",
+            "required, null is a tombstone, keyBase64 and valueBase64 take bytes. Text is sent byte for byte;",
+            "--text-file reads it as a file from Windows: without a byte-order mark and CR, and UTF-16 as UTF-8.",
             "It stops at the first record that cannot be sent, with exit code 1, unless --keep-going is given.",
             "--verbose --json: {\"topic\",\"partition\",\"offset\",\"timestamp\"} per record."
         })
@@ -91,8 +90,8 @@ public final class Produce extends CliCommand {
     @Option(names = "--format", paramLabel = "FORMAT", description = "text (default), json, hex or base64.")
     private String format = "text";
 
-    @Option(names = "--raw", description = "Send the lines of standard input byte for byte, however it begins.")
-    private boolean raw;
+    @Option(names = "--text-file", description = "Standard input is a text file of any system, not lines of bytes.")
+    private boolean isTextFile;
 
     @Option(
             names = "--schema",
@@ -242,8 +241,13 @@ public final class Produce extends CliCommand {
         if (!files.isEmpty()) return RecordSource.files(files, parser);
         if (!values.isEmpty()) return RecordSource.arguments(values, parser);
         if (context().isInputTerminal()) note("one record per line; end with Ctrl-D");
+        // only in plain values is every byte data
+        boolean isText = isTextFile || !format.equalsIgnoreCase("text") || schema != null;
         return RecordSource.lines(
-                raw ? InputLines.raw(context().in()) : InputLines.open(context().in()), parser);
+                isText
+                        ? InputLines.open(context().in())
+                        : InputLines.raw(context().in()),
+                parser);
     }
 
     private void printSent(RecordSender.Sent record) {
