@@ -56,7 +56,8 @@ public final class MonitoringServer implements AutoCloseable {
 
     /// The response of the REST API until it can be used.
     private static final String STARTING = """
-        {"type":"about:blank","title":"starting","status":503,"detail":"this node is starting","next":"retry later"}
+        {"type":"about:blank","title":"starting","status":503,"detail":"this node is starting",\
+        "next":"retry later; the log of the node says what it waits for"}
         """;
 
     private final HttpListener listener;

@@ -206,7 +206,8 @@ public final class ConnectionOptions {
         var file = isDefaultAddress ? ListenerCheck.administratorSettings(Path.of("")) : Optional.<Path>empty();
         return file.isPresent()
                 ? "to connect to the node that has written this file: --command-config " + file.get()
-                : "is a broker running? start one with: millrace start   (if other nodes of a cluster run: "
+                : "is a broker running? start one with: millrace start   (if one runs, its log says what it waits for; "
+                        + "if other nodes of a cluster run: "
                         + "--bootstrap HOST:PORT,..., or MILLRACE_BOOTSTRAP for all commands)";
     }
 

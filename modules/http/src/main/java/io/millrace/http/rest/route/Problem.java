@@ -163,7 +163,12 @@ public final class Problem extends Exception {
 
     private static Problem ofOther(Errors code, String detail) {
         if (code.exception() instanceof org.apache.kafka.common.errors.RetriableException)
-            return new Problem(503, "not available now", detail, "retry later", code.name());
+            return new Problem(
+                    503,
+                    "not available now",
+                    detail,
+                    "retry later; if it lasts, GET /api/v1/cluster says what to do",
+                    code.name());
         boolean isInternal = code == Errors.UNKNOWN_SERVER_ERROR || code == Errors.KAFKA_STORAGE_ERROR;
         return isInternal
                 ? new Problem(500, "internal error", detail, "the log of the node says why", code.name())
