@@ -118,6 +118,13 @@ final class BackgroundSync {
         LOG.trace("no sync is in progress");
     }
 
+    /// Whether no sync is requested. Waits for the sync in progress.
+    synchronized boolean isIdle() {
+        synchronized (requestLock) {
+            return pending == null && !isFlushScheduled.get();
+        }
+    }
+
     long recoveryPoint() {
         return recoveryPoint;
     }

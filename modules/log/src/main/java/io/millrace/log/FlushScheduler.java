@@ -132,7 +132,8 @@ final class FlushScheduler {
     void flushNow(long end) throws IOException {
         var snapshot = LogFileNames.of(partitionDir.path(), end, LogFileNames.PRODUCER_SNAPSHOT_SUFFIX);
         boolean isFlushed = backgroundSync.recoveryPoint() == end && !epochs.isDirty();
-        if (isFlushed && partitionDir.disk().exists(snapshot)) return;
+        // a sync that is left over would find the directory deleted, or in use by the next log
+        if (isFlushed && partitionDir.disk().exists(snapshot) && backgroundSync.isIdle()) return;
         takeSnapshot(end);
         segments.active().closeForAppends();
         var files = segments.filesSince(backgroundSync.recoveryPoint());

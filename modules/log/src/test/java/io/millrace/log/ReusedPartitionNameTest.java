@@ -7,6 +7,7 @@ import io.millrace.log.directory.LogOpenResult;
 import io.millrace.log.directory.LogRequest;
 import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.logdir.PartitionName;
+import io.millrace.model.LogDirStatus;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.Uuid;
@@ -54,6 +55,20 @@ class ReusedPartitionNameTest {
         rig.kill();
         rig.openLogDirectory();
         assertEquals(0, endOfLaterTopic());
+    }
+
+    /// As at the end of a move to another directory. A sync that finds no directory would fail the whole disk.
+    @Test
+    void aClosedLogLeavesNoSyncBehind() throws IOException {
+        var log = rig.open();
+        log.append(LogFixture.batch(1, 100, 0), 1);
+        log.flush();
+        log.roll();
+        log.close();
+        rig.logDirectory().delete(LogFixture.TOPIC_ID, LogFixture.TOPIC, 0);
+        rig.work.runEverything();
+
+        assertEquals(LogDirStatus.State.WRITABLE, rig.logDirectory().status().state());
     }
 
     /// The disk was full, so the checkpoints still have the earlier topic.
