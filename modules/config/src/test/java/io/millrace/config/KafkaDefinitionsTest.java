@@ -122,6 +122,7 @@ class KafkaDefinitionsTest {
                         "delivery.ttl.ms",
                         "durability",
                         "follower.replication.throttled.rate",
+                        "http.anonymous.ok",
                         "http.insecure.ok",
                         "http.listen",
                         "insecure.ok",

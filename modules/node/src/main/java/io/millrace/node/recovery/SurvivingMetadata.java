@@ -46,7 +46,12 @@ record SurvivingMetadata(int generation, LoggedMetadata logged, long writtenMs) 
     byte[] encode() {
         byte[] image = logged.encode();
         byte[] bytes = new byte[HEADER_BYTES + image.length];
-        ByteBuffer.wrap(bytes).putInt(0).putInt(generation).putLong(writtenMs).put(image).putInt(0, checksum(bytes));
+        ByteBuffer.wrap(bytes)
+                .putInt(0)
+                .putInt(generation)
+                .putLong(writtenMs)
+                .put(image)
+                .putInt(0, checksum(bytes));
         return bytes;
     }
 
