@@ -125,6 +125,8 @@ class TransactionIndexFileTest {
                 done::set);
         disk.afterReads(reads, () -> {
             while (loop.isEmpty()) rig.rig.work.runDelayed();
+            loop.remove().run(); // raises the purge point
+            while (loop.isEmpty()) rig.rig.work.runDelayed();
         });
         long offset = aborted.get(400).first();
         check(offset);

@@ -17,7 +17,6 @@ import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.replica.TopicConfig;
 import io.millrace.replica.TransactionEnd;
-import io.millrace.sim.host.Host;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
