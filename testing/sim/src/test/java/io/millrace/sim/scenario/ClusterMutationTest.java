@@ -23,7 +23,7 @@ class ClusterMutationTest {
                         "log.Log",
                         "durableEnd",
                         new CallInstead("writtenEnd"),
-                        4),
+                        24),
                 new Mutation(
                         "acknowledge before the sync",
                         "R2 R9 R1",
@@ -44,7 +44,7 @@ class ClusterMutationTest {
                         "replica.PartitionLeadership",
                         "hasEnoughInSync",
                         new ReturnValue(true),
-                        2),
+                        1),
                 new Mutation(
                         "accept fetch offsets of another leader epoch",
                         "R8 L4 R9 R2",
@@ -156,7 +156,7 @@ class ClusterMutationTest {
                         "log.directory.NodeIdentity",
                         "equals",
                         new ReturnValue(true),
-                        21),
+                        1),
                 new Mutation(
                         "report a log start offset before its checkpoint is synced",
                         "R1",
@@ -185,7 +185,7 @@ class ClusterMutationTest {
                         "log.LogLifecycle",
                         "closeWithLogDir",
                         new RemoveCall("flush"),
-                        25),
+                        13),
                 new Mutation(
                         "lose the last offset of a compacted batch",
                         "R4",

@@ -20,7 +20,7 @@ class RemovalMutationTest {
                         "metadata.balance.EmptiedNodes",
                         "next",
                         new EmptyBody(),
-                        2),
+                        1),
                 new Mutation(
                         "place new replicas on cordoned nodes",
                         "M8",
@@ -41,7 +41,7 @@ class RemovalMutationTest {
                         "metadata.controller.VoterSelection",
                         "isCandidate",
                         new ReturnValue(true),
-                        2));
+                        1));
     }
 
     @ParameterizedTest

@@ -71,7 +71,7 @@ class ShareGroupMutationTest {
                         "replica.host.StateMachineHost",
                         "logEndOffset",
                         new ReturnValue(0),
-                        2));
+                        5));
     }
 
     @ParameterizedTest
