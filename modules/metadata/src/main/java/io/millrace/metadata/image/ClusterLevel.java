@@ -45,7 +45,12 @@ public enum ClusterLevel {
     SHARED_VIEWS(10),
     /// Every node can take part in the recovery of a lost quorum, and as the controller let a partition start over
     /// whose replicas are all lost. Older releases know neither request.
-    RECOVERY(11);
+    RECOVERY(11),
+
+    /// Share groups store which records are finished as a set, dead letters can be sent back to one group, and workers
+    /// lease records over HTTP. Older releases would deliver finished records again, and take a batch for one group
+    /// for a transaction marker.
+    QUEUES(12);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -68,7 +73,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = RECOVERY;
+    public static final ClusterLevel NEWEST = QUEUES;
 
     private final short number;
 

@@ -32,6 +32,7 @@ class ClusterLevelTest {
         assertEquals(9, ClusterLevel.CONFIRMED_PARTITIONS.number());
         assertEquals(10, ClusterLevel.SHARED_VIEWS.number());
         assertEquals(11, ClusterLevel.RECOVERY.number());
+        assertEquals(12, ClusterLevel.QUEUES.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 

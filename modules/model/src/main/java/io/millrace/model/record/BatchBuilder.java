@@ -39,6 +39,14 @@ public final class BatchBuilder {
         return this;
     }
 
+    /// Makes the batch part of the transaction of a redrive.
+    ///
+    /// @param isAddressed whether it has [AddressedRecords]
+    public BatchBuilder redriven(boolean isAddressed) {
+        attributes |= RecordBatch.TRANSACTIONAL_MASK | RecordBatch.REDRIVEN_MASK;
+        return isAddressed ? control() : this;
+    }
+
     /// Makes the batch a control batch, which carries a transaction marker.
     BatchBuilder control() {
         attributes |= RecordBatch.TRANSACTIONAL_MASK | RecordBatch.CONTROL_MASK;

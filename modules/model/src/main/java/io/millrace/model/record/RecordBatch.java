@@ -45,6 +45,10 @@ public final class RecordBatch {
     static final int TRANSACTIONAL_MASK = 0x10;
     static final int CONTROL_MASK = 0x20;
     private static final int DELETE_HORIZON_MASK = 0x40;
+
+    /// A bit that Kafka does not use, and that its clients ignore.
+    static final int REDRIVEN_MASK = 0x4000;
+
     private static final long NO_TIMESTAMP = -1;
 
     private final ByteBuffer buffer;
@@ -145,6 +149,12 @@ public final class RecordBatch {
     /// Whether the batch holds control records, such as transaction markers, which consumers do not return.
     public boolean isControl() {
         return (attributes() & CONTROL_MASK) != 0;
+    }
+
+    /// Whether a redrive has written the batch. Share groups get its records only when its transaction is committed,
+    /// whatever their isolation level. If it is a control batch too, it has [AddressedRecords].
+    public boolean isRedriven() {
+        return (attributes() & REDRIVEN_MASK) != 0 && isTransactional();
     }
 
     /// Whether compaction has set a delete horizon: the base timestamp is then the time until which the tombstones

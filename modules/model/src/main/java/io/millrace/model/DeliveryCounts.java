@@ -1,0 +1,25 @@
+package io.millrace.model;
+
+import org.jspecify.annotations.Nullable;
+
+/// The unfinished records of a share group in a partition.
+///
+/// @param ready    wait for a member, or for an earlier record of their key. Transaction markers count until a member
+///                 has passed them
+/// @param inFlight are held by members
+/// @param retrying wait for the end of their backoff
+/// @param failed   wait to be written to the dead-letter topic
+/// @param oldestMs the timestamp of the first unfinished record; [#NO_TIME] if there is none, or it is not known
+/// @param stall    null if nothing holds the group up
+public record DeliveryCounts(
+        long ready,
+        long inFlight,
+        long retrying,
+        long failed,
+        long oldestMs,
+        @Nullable DeliveryStall stall) {
+    public static final long NO_TIME = -1;
+
+    /// Of a partition without unfinished records.
+    public static final DeliveryCounts NONE = new DeliveryCounts(0, 0, 0, 0, NO_TIME, null);
+}
