@@ -9,6 +9,7 @@ import io.millrace.broker.admin.AlterReplicaLogDirsHandler;
 import io.millrace.broker.admin.BalancePlanHandler;
 import io.millrace.broker.admin.CreatePartitionsHandler;
 import io.millrace.broker.admin.CreateTopicsHandler;
+import io.millrace.broker.admin.DelayedRecordsHandler;
 import io.millrace.broker.admin.DeleteRecordsHandler;
 import io.millrace.broker.admin.DeleteTopicsHandler;
 import io.millrace.broker.admin.DescribeClientQuotasHandler;
@@ -81,6 +82,8 @@ import io.millrace.rpc.PeerHandler;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -158,10 +161,13 @@ public final class ApiTable {
                 ApiKeys.LIST_OFFSETS,
                 1,
                 11,
-                new ListOffsetsHandler(
-                        lookup,
-                        FileTaskRunner.of(context.shardContext()),
-                        context.shardContext().codecs().reader()));
+                new DelayedRecordsHandler<>(
+                        new ListOffsetsHandler(
+                                lookup,
+                                FileTaskRunner.of(context.shardContext()),
+                                context.shardContext().codecs().reader()),
+                        ListOffsetsResponseData::new,
+                        context.delayedQueries()));
         register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(new MetadataHandler(context.topicCreator()), rules));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));
         register(ApiKeys.OFFSET_FETCH, 1, 10, new OffsetFetchHandler(groups));
@@ -192,7 +198,12 @@ public final class ApiTable {
                 1,
                 6,
                 new DeleteTopicsHandler(context.quorum(), barrier, context.mayDeleteTopics()));
-        register(ApiKeys.DELETE_RECORDS, 0, 2, new DeleteRecordsHandler(lookup));
+        register(
+                ApiKeys.DELETE_RECORDS,
+                0,
+                2,
+                new DelayedRecordsHandler<>(
+                        new DeleteRecordsHandler(lookup), DeleteRecordsResponseData::new, context.delayedQueries()));
         register(ApiKeys.INIT_PRODUCER_ID, 0, 5, new InitProducerIdHandler(producerIds, producerIdOnDemand));
         register(ApiKeys.OFFSET_FOR_LEADER_EPOCH, 2, 4, new OffsetForLeaderEpochHandler(lookup));
         register(ApiKeys.ADD_PARTITIONS_TO_TXN, 0, 5, new AddPartitionsToTxnHandler(transactions));

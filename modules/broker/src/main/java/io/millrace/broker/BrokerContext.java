@@ -5,6 +5,7 @@ import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.access.AccessRules;
+import io.millrace.queue.delay.DelayedQueries;
 import io.millrace.queue.delivery.DeliveryContext;
 import io.millrace.queue.delivery.DeliveryMetrics;
 import io.millrace.queue.delivery.ShareDeliveries;
@@ -50,6 +51,7 @@ public record BrokerContext(
         GroupCoordinator groups,
         TransactionCoordinator transactions,
         ShareCoordinator shares,
+        DelayedQueries delayedQueries,
         EffectiveConfig configs,
         Supplier<List<DiskUsage>> logDirs,
         RequestLimits limits,

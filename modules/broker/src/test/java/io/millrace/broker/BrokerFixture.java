@@ -28,6 +28,7 @@ import io.millrace.model.access.AccessRules;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.queue.delay.DelayRuntime;
 import io.millrace.queue.sharestate.ShareCoordinator;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.quorum.Quorum;
@@ -280,6 +281,8 @@ public final class BrokerFixture implements AutoCloseable {
                 groups,
                 transactions,
                 new ShareCoordinator(shardContext, shards, ShareCoordinatorConfig.defaults()),
+                new DelayRuntime(shardContext, shards, quorum, TestRequests.configs(Map.of()), Uuid::randomUuid)
+                        .queries(),
                 TestRequests.configs(Map.of()),
                 () -> List.of(new DiskUsage(dir, -1, -1, logDirectory.status())),
                 new BrokerContext.RequestLimits(1 << 20, 10, 10, 2_000, true),

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.command.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Tests the commands for delayed records against a node.
 public final class DelayCommandSteps {
@@ -25,6 +27,8 @@ public final class DelayCommandSteps {
                 .exits(ExitCode.OK)
                 .out()
                 .contains("will not be delivered"));
+        countListAndPurge(topic);
+
         var plain = operator.topic("plain", 1);
         assertEquals(
                 "",
@@ -33,5 +37,28 @@ public final class DelayCommandSteps {
                         .out());
         operator.run("produce", plain, "later", "--delay", "1h").exits(ExitCode.FAILED);
         operator.delete(plain);
+    }
+
+    private void countListAndPurge(String topic) {
+        operator.run("produce", topic, "first", "--delay", "1h").exits(ExitCode.OK);
+        operator.run("produce", topic, "second", "--delay", "2h").exits(ExitCode.OK);
+        assertTrue(delayed("count", topic, "--json").contains("\"records\":2,"));
+
+        var page = delayed("list", topic, "--max", "1", "--json");
+        assertTrue(page.contains("\"value\":\"first\""), page);
+        var rest = delayed("list", topic, "--after", page.replaceAll("(?s).*\"next\":\"(.*?)\".*", "$1"));
+        assertTrue(rest.contains("second") && !rest.contains("first"), rest);
+        operator.run("topic", "delayed", "list", topic, "--after", "x").exits(ExitCode.USAGE);
+        operator.run("topic", "delayed", "count", "missing").exits(ExitCode.NOT_FOUND);
+
+        operator.run("topic", "delayed", "purge", topic).exits(ExitCode.USAGE);
+        assertTrue(delayed("purge", topic, "--yes").startsWith("purged 2 delayed records"));
+        assertTrue(delayed("count", topic, "--json").contains("\"records\":0,\"nextDue\":null"));
+    }
+
+    private String delayed(String... words) {
+        var command = new ArrayList<>(List.of("topic", "delayed"));
+        command.addAll(List.of(words));
+        return operator.run(command).exits(ExitCode.OK).out();
     }
 }

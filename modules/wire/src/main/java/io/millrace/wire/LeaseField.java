@@ -25,12 +25,10 @@ public final class LeaseField {
     /// What a request asks for.
     ///
     /// @param lockMs  for how long fetched or renewed records are locked, or [#OF_GROUP]. A group that forbids
-    renewals
-    ///                allows no more than its own duration
+    ///                renewals allows no more than its own duration
     /// @param delayMs after which released records are delivered again, or [#OF_GROUP]
-    /// @param isProbe the fetch takes no records: it waits until a partition may have some, and the response has
-    that
-    ///                partition without records
+    /// @param isProbe the fetch takes no records: it waits until a partition may have some, and the response
+    ///                has that partition without records
     public record Lease(int lockMs, int delayMs, boolean isProbe) {
         /// Whether the times are in range.
         public boolean isValid() {

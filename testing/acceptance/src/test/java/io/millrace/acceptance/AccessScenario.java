@@ -138,6 +138,18 @@ class AccessScenario {
             var warned = CliRun.of(command).exits(ExitCode.OK);
             assertTrue(warned.err().contains("may not read the settings of topic reminders"), warned.err());
         }
+        CliRun.of("topic", "delayed", "count", "reminders", "--command-config", login)
+                .exits(ExitCode.OK);
+        requireRight(open, "read", "topic", "delayed", "list", "reminders", "--command-config", login);
+        requireRight(open, "delete", "topic", "delayed", "purge", "reminders", "--yes", "--command-config", login);
+    }
+
+    /// The command is refused until billing has this right on the topic `reminders`.
+    private void requireRight(String open, String operation, String... command) throws Exception {
+        var refused = CliRun.of(command).exits(ExitCode.FAILED);
+        assertTrue(refused.err().contains("acl allow billing %s topic reminders".formatted(operation)), refused.err());
+        millrace(open, 0, "acl", "allow", "billing", operation, "topic", "reminders");
+        CliRun.of(command).exits(ExitCode.OK);
     }
 
     /// A tenant manages the topics with its prefix, and writes to them up to its disk limit.

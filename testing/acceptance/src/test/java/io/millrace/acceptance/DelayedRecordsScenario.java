@@ -100,6 +100,35 @@ class DelayedRecordsScenario {
                 assertTrue(apartMs > 1_000 && apartMs < 3_000, apartMs + " ms");
             }
             new DelayCommandSteps(broker.bootstrap()).run(topic);
+            countListAndPurge(HttpApi.of(broker), "topics/" + topic);
         }
+    }
+
+    private static void countListAndPurge(HttpApi http, String topic) {
+        for (var delay : List.of("2h", "1h"))
+            http.expect(
+                    201,
+                    "POST",
+                    topic + "/messages",
+                    "{\"value\": \"%s\", \"headers\": {\"deliver-after\": \"%s\"}}".formatted(delay, delay));
+        var count = http.get(topic + "/delayed");
+        assertEquals(2, count.get("messages").asInt());
+
+        var page = http.get(topic + "/delayed/messages?max=1");
+        assertEquals("1h", page.at("/messages/0/value").asText());
+        assertEquals(count.get("next_due"), page.at("/messages/0/due"));
+        var rest =
+                http.get(topic + "/delayed/messages?after=" + page.get("next").asText());
+        assertEquals("2h", rest.at("/messages/0/value").asText());
+        assertTrue(rest.get("next").isNull());
+        http.expect(400, "GET", topic + "/delayed/messages?after=x", "");
+        http.expect(404, "GET", "topics/missing/delayed", "");
+
+        assertEquals(
+                2,
+                http.expect(200, "DELETE", topic + "/delayed", "")
+                        .get("deleted_messages")
+                        .asInt());
+        assertEquals(0, http.get(topic + "/delayed").get("messages").asInt());
     }
 }

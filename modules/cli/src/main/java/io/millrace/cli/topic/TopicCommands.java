@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             TopicRecoverPartition.class,
             TopicDeleteRecords.class,
             TopicCancelDelayed.class,
+            DelayedCommands.class,
             TopicDelete.class,
             ViewCommands.class
         })

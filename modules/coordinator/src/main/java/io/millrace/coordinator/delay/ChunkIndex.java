@@ -2,6 +2,7 @@ package io.millrace.coordinator.delay;
 
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.LogRecord;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -64,10 +65,14 @@ final class ChunkIndex {
         return entry == null || offset >= entry.getValue().end ? null : entry.getValue();
     }
 
-    void addWaiting(long offset, long recordBytes, boolean isInTransaction) {
+    void addWaiting(TargetPartition target, LogRecord record, boolean isInTransaction) {
+        long offset = record.offset();
         var chunk = chunkOf(offset);
         if (chunk == null) return;
-        chunk.addWaiting(offset, recordBytes + RECORD_BYTES);
+        chunk.addWaiting(offset, record.sizeBytes() + RECORD_BYTES);
+        chunk.earliestMs = Math.min(chunk.earliestMs, record.timestampMs());
+        chunk.latestMs = Math.max(chunk.latestMs, record.timestampMs());
+        chunk.targets |= target.bit();
         if (isInTransaction) chunk.setInTransaction(offset, true);
         waiting++;
     }
@@ -78,9 +83,28 @@ final class ChunkIndex {
         return chunk == null ? 0 : chunk.waitingBytes(offset);
     }
 
-    /// All parts in which records wait are read, whenever these are due.
-    void loadAll(long nowMs) {
-        for (var chunk : chunks.values()) if (!chunk.isDone()) isDueAt(chunk.first, nowMs);
+    /// All parts in which records of these partitions wait are read, whenever the records are due.
+    void loadAll(List<TargetPartition> targets, long nowMs) {
+        for (var chunk : withRecordsOf(targets)) isDueAt(chunk.first, nowMs);
+    }
+
+    /// The parts in which records of these partitions may wait.
+    List<LogChunk> withRecordsOf(List<TargetPartition> targets) {
+        if (targets.isEmpty()) return List.of();
+        long bits = targets.stream().mapToLong(TargetPartition::bit).reduce(0, (left, right) -> left | right);
+        return chunks.values().stream()
+                .filter(chunk -> !chunk.isDone() && (chunk.targets & bits) != 0)
+                .toList();
+    }
+
+    boolean isWaiting(long offset) {
+        var chunk = chunkOf(offset);
+        return chunk != null && chunk.isWaiting(offset);
+    }
+
+    /// One past the last record of the log.
+    long end() {
+        return end;
     }
 
     /// The record does not wait any more. False if it did not wait.

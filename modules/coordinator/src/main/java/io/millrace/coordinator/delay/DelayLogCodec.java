@@ -3,6 +3,7 @@ package io.millrace.coordinator.delay;
 import io.millrace.coordinator.delay.DelayLogEntry.Confirmed;
 import io.millrace.coordinator.delay.DelayLogEntry.Delivered;
 import io.millrace.coordinator.delay.DelayLogEntry.Discarded;
+import io.millrace.coordinator.delay.DelayLogEntry.Purged;
 import io.millrace.coordinator.delay.DelayLogEntry.ReplacedRecord;
 import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
@@ -27,6 +28,7 @@ public final class DelayLogCodec {
     private static final byte DELIVERED = 2;
     private static final byte CONFIRMED = 3;
     private static final byte DISCARDED = 4;
+    private static final byte PURGED = 5;
 
     // the flags of an ended transaction
     private static final int IS_COMMIT = 1;
@@ -54,6 +56,13 @@ public final class DelayLogCodec {
                         .putInt(baseSequence);
                 yield record(DELIVERED, putOffsets(value, offsets), timestampMs);
             }
+            case Purged(var topic) ->
+                record(
+                        PURGED,
+                        ByteBuffer.allocate(2 * Long.BYTES)
+                                .putLong(topic.getMostSignificantBits())
+                                .putLong(topic.getLeastSignificantBits()),
+                        timestampMs);
             case Confirmed(var offsets) ->
                 record(
                         CONFIRMED,
@@ -132,6 +141,7 @@ public final class DelayLogCodec {
                 case DELIVERED -> new Delivered(target(in), in.getLong(), in.getInt(), offsets(in));
                 case CONFIRMED -> new Confirmed(offsets(in));
                 case DISCARDED -> new Discarded(target(in), range(in));
+                case PURGED -> new Purged(new Uuid(in.getLong(), in.getLong()));
                 default -> throw new IllegalArgumentException("unknown entry type " + type);
             };
         } catch (BufferUnderflowException e) {

@@ -3,6 +3,7 @@ package io.millrace.coordinator.delay;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 
 /// What a partition of `__delayed_records` contains. Each entry begins a batch.
 public sealed interface DelayLogEntry {
@@ -52,6 +53,9 @@ public sealed interface DelayLogEntry {
     ///
     /// @param records the records in this log
     record Discarded(PartitionId target, OffsetRange records) implements DelayLogEntry {}
+
+    /// The records of a topic that were stored before this entry are not delivered. From feature level 12 on.
+    record Purged(Uuid topicId) implements DelayLogEntry {}
 
     /// These records are delivered now, as one batch. From here on this log does not deliver them in another way.
     ///

@@ -3,11 +3,14 @@ package io.millrace.coordinator.delay;
 import io.millrace.coordinator.delay.DelayLogEntry.Confirmed;
 import io.millrace.coordinator.delay.DelayLogEntry.Delivered;
 import io.millrace.coordinator.delay.DelayLogEntry.Discarded;
+import io.millrace.coordinator.delay.DelayLogEntry.Purged;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
 import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
 import io.millrace.coordinator.delay.TargetPartition.DueRecord;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
+import io.millrace.model.delay.DelayedQuery;
+import io.millrace.model.delay.PageCollector;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import java.util.ArrayList;
@@ -97,7 +100,18 @@ public final class DelaySchedule {
                 deliveries.onCommitted(record.offset(), target, delivered, record.timestampMs());
             }
             case Confirmed confirmed -> deliveries.onConfirmed(confirmed);
+            case Purged(var topicId) -> onPurged(topicId, record.offset(), nowMs);
         }
+    }
+
+    /// The log is read to find the records, so that they do not count for the disk quota until they are due.
+    private void onPurged(Uuid topicId, long offset, long nowMs) {
+        var purged = targets.ofTopic(topicId);
+        for (var target : purged) {
+            target.purge(offset);
+            loaded.removeIf(target, _ -> true, due -> waiting.remove(target, due.offset()));
+        }
+        chunks.loadAll(purged, nowMs);
     }
 
     private void onStored(long offset, Stored stored, long nowMs) {
@@ -122,9 +136,7 @@ public final class DelaySchedule {
         var stored = entries.stored();
         var target = targets.get(stored.target());
         var key = record.key();
-        boolean isCancellation =
-                record.headers().stream().anyMatch(header -> header.key().equals(DueTime.CANCEL));
-        if (isCancellation && key != null) {
+        if (DueTime.isCancellation(record) && key != null) {
             // also if it was sent again: the next leader may not know the first one, and has to decide alike
             target.cancel(key, record.offset());
             loaded.removeIf(target, due -> key.equals(due.record().key()), due -> waiting.remove(target, due.offset()));
@@ -140,7 +152,7 @@ public final class DelaySchedule {
 
     private void addWaiting(TargetPartition target, LogRecord record, long nowMs) {
         boolean isInTransaction = entries.stored().source().isTransactional();
-        chunks.addWaiting(record.offset(), record.sizeBytes(), isInTransaction);
+        chunks.addWaiting(target, record, isInTransaction);
         target.waiting++;
         target.waitingBytes += chunks.waitingBytes(record.offset());
         var due = new DueRecord(entries.arrivalOf(record), record);
@@ -243,7 +255,7 @@ public final class DelaySchedule {
     ///
     /// @param isDeleted as for [#endDeleted]
     public void dropDeleted(BiPredicate<PartitionId, Long> isDeleted, long nowMs) {
-        if (targets.cancelDeleted(isDeleted)) chunks.loadAll(nowMs);
+        chunks.loadAll(targets.cancelDeleted(isDeleted), nowMs);
     }
 
     /// The part of the log to read next; null if nothing more is due soon, too much is in memory, or another part is
@@ -308,6 +320,16 @@ public final class DelaySchedule {
         // another log may give back memory
         long earliestReadMs = loaded.isFull() ? nowMs + FULL_RETRY_MS : 0;
         return Math.min(next, Math.max(earliestReadMs, nextReadMs - loaded.readAheadMs()));
+    }
+
+    /// Begins to count the records of a topic that wait.
+    public WaitingScan count(Uuid topicId) {
+        return new WaitingScan(chunks, waiting, targets.ofTopic(topicId), null);
+    }
+
+    /// Begins to list them.
+    public WaitingScan list(Uuid topicId, DelayedQuery.Page page) {
+        return new WaitingScan(chunks, waiting, targets.ofTopic(topicId), new PageCollector(page));
     }
 
     /// How many records wait.

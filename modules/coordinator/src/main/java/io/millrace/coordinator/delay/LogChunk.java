@@ -23,6 +23,12 @@ final class LogChunk {
     /// The earliest time at which a record is due that is not loaded; it may be too early.
     long nextDueMs = NEVER;
 
+    /// No record that waits is due before this time, loaded or not.
+    long earliestMs = NEVER;
+    /// No record is due after this time.
+    long latestMs;
+    /// The [bits][TargetPartition#bit] of the partitions that have records here.
+    long targets;
     /// Whether the records are being copied to the end of the log.
     boolean isMoving;
 
@@ -70,6 +76,14 @@ final class LogChunk {
 
     boolean isWaiting(long offset) {
         return waiting.get(index(offset));
+    }
+
+    boolean isLoaded(long offset) {
+        return loaded.get(index(offset));
+    }
+
+    boolean isInTransaction(long offset) {
+        return inTransaction.get(index(offset));
     }
 
     /// Whether the record waits, and may be loaded.

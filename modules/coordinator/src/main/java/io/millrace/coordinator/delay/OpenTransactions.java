@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// The records for one partition that wait for the end of their transaction.
@@ -69,6 +70,13 @@ final class OpenTransactions {
         if (open == null) return;
         open.removeIf(condition);
         if (open.isEmpty()) byProducer.remove(producer);
+    }
+
+    /// The offsets of all of them.
+    LongStream offsets() {
+        return byProducer.values().stream()
+                .flatMap(List::stream)
+                .flatMapToLong(batch -> LongStream.range(batch.offsets.first(), batch.offsets.end()));
     }
 
     /// What aborts all of them.

@@ -54,6 +54,12 @@ final class TargetPartition {
     /// The last cancellation of each key. [DelaySchedule] limits their number.
     private final Map<KeyHash, Long> cancellations = new HashMap<>();
 
+    /// The offset of the last purge; -1 for none.
+    private long purgeOffset = -1;
+    /// The offset of the last cancellation or purge. Cancelled records count as waiting until they are read.
+    long cancelledEnd;
+    /// The cancellations up to this offset have been applied to all records.
+    long sweptEnd;
     /// How many records wait.
     long waiting;
 
@@ -101,12 +107,26 @@ final class TargetPartition {
 
     /// Earlier records with this key are not delivered. If none waits, there is nothing to remember.
     void cancel(ByteBuffer key, long offset) {
-        if (waiting > 0) cancellations.put(KeyHash.of(key), offset);
+        if (waiting == 0) return;
+        cancellations.put(KeyHash.of(key), offset);
+        cancelledEnd = offset;
+    }
+
+    /// No earlier record is delivered, so the cancellations of keys do not matter any more.
+    void purge(long offset) {
+        purgeOffset = offset;
+        cancelledEnd = offset;
+        cancellations.clear();
+    }
+
+    /// Its bit in [LogChunk#targets]. Every 64th partition has the same bit.
+    long bit() {
+        return 1L << (number % Long.SIZE);
     }
 
     /// @param originalOffset the offset of the record that it is a copy of, else its own
     boolean isCancelled(LogRecord record, long originalOffset) {
-        if (isDeleted) return true;
+        if (isDeleted || originalOffset < purgeOffset) return true;
         var key = record.key();
         return key != null
                 && !cancellations.isEmpty()

@@ -45,15 +45,22 @@ final class TargetPartitions {
         return ended;
     }
 
-    /// Cancels the records of topics that were deleted. Returns whether there were any.
-    boolean cancelDeleted(BiPredicate<PartitionId, Long> isDeleted) {
-        boolean isAnyNew = false;
+    /// Cancels the records of topics that were deleted, and returns their partitions.
+    List<TargetPartition> cancelDeleted(BiPredicate<PartitionId, Long> isDeleted) {
+        var cancelled = new ArrayList<TargetPartition>();
         for (var target : targets.values()) {
             if (target.isDeleted || target.waiting == 0) continue;
             target.isDeleted = isDeleted.test(target.id, target.metadataIndex);
-            isAnyNew |= target.isDeleted;
+            if (target.isDeleted) cancelled.add(target);
         }
-        return isAnyNew;
+        return cancelled;
+    }
+
+    /// The partitions of a topic for which records wait.
+    List<TargetPartition> ofTopic(Uuid topicId) {
+        return targets.values().stream()
+                .filter(target -> target.waiting > 0 && target.id.topicId().equals(topicId))
+                .toList();
     }
 
     /// See [DelaySchedule#waitingBytes].

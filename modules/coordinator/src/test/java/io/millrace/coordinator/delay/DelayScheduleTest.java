@@ -15,11 +15,13 @@ import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
 import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /// Which records wait, and when they are delivered.
@@ -35,6 +37,7 @@ class DelayScheduleTest extends DelayLogTest {
                 new TransactionEnded(ORDERS, 8, 1 << 15, false, true),
                 new Delivered(ORDERS, 1L << 61, 77, List.of(4L, 2L)),
                 new Confirmed(List.of(6L)),
+                new DelayLogEntry.Purged(ORDERS.topicId()),
                 new Discarded(ORDERS, new OffsetRange(1L << 40, (1L << 40) + 3))))
             assertEquals(entry, DelayLogCodec.decode(DelayLogCodec.encode(entry, NOW)));
     }
@@ -56,6 +59,7 @@ class DelayScheduleTest extends DelayLogTest {
                 2,
                 new Delivered(ORDERS, 6, 7, List.of(8L)),
                 "00000000000000010000000000000002000000030000000000000006000000070000000100000000" + "00000008");
+        assertFormat(5, new DelayLogEntry.Purged(ORDERS.topicId()), "00000000000000010000000000000002");
         assertFormat(3, new Confirmed(List.of(6L)), "000000010000000000000006");
         assertFormat(
                 4,
@@ -136,6 +140,29 @@ class DelayScheduleTest extends DelayLogTest {
             sent.forEach(schedule::confirm);
         assertEquals(2, schedule.waiting());
         assertEquals(2, offsets(deliver(NOW + 3_600_000)).size());
+    }
+
+    @Test
+    void aCopyThatIsCommittedAfterAPurgeIsNotDelivered() {
+        replay();
+        store(NOW + 3_600_000);
+        for (int i = 0; i < 800; i++) {
+            var due = new long[100];
+            Arrays.fill(due, NOW + 1);
+            store(due);
+            deliver(NOW + 1);
+        }
+        long later = NOW + 2 + ChunkIndex.KEPT_MS;
+        var copy = schedule.move(read(Objects.requireNonNull(schedule.nextToMove(later))))
+                .getFirst();
+        write(new DelayLogEntry.Purged(ORDERS.topicId()), List.of(), later);
+        var scan = schedule.count(ORDERS.topicId());
+        for (var range = scan.next(); range != null; range = scan.next()) scan.onRead(read(range));
+        assertEquals(DelayedAnswer.Counted.NONE, scan.result());
+        schedule.deletableEnd(2 * later);
+
+        write(copy.entry(), copy.records(), later);
+        assertEquals(List.of(), deliver(NOW + 3_600_000));
     }
 
     /// Copies parts of the log to its end until that is not necessary any more, and returns their number.

@@ -18,6 +18,7 @@ import io.millrace.http.rest.group.GroupOffsetRoutes;
 import io.millrace.http.rest.group.GroupRoutes;
 import io.millrace.http.rest.group.OffsetReset;
 import io.millrace.http.rest.group.OtherNodes;
+import io.millrace.http.rest.message.DelayedRoutes;
 import io.millrace.http.rest.message.ProduceRoute;
 import io.millrace.http.rest.message.ReadRoute;
 import io.millrace.http.rest.message.RecordDecoder;
@@ -90,6 +91,9 @@ public final class RestApi implements HttpHandler {
         var readRoute = new ReadRoute(newRecords, members, decoder);
         routes.add("GET", "topics/{topic}/messages", ReadRoute.PARAMETERS, readRoute);
         routes.add("GET", "topics/{topic}/search", SearchRoute.PARAMETERS, new SearchRoute(newRecords, decoder));
+        routes.add("GET", "topics/{topic}/delayed", none, DelayedRoutes::count);
+        routes.add("DELETE", "topics/{topic}/delayed", none, DelayedRoutes::purge);
+        routes.add("GET", "topics/{topic}/delayed/messages", DelayedRoutes.PARAMETERS, DelayedRoutes::list);
         routes.add("GET", "topics", none, TopicRoutes::list);
         routes.add("POST", "topics", none, TopicChangeRoutes::create);
         routes.add("GET", "topics/{topic}", none, TopicRoutes::describe);

@@ -69,6 +69,12 @@ public sealed interface DueTime {
         return delayMs == 0 ? new Now() : at(nowMs + delayMs, nowMs);
     }
 
+    /// Whether a record [cancels][#CANCEL] others, if its topic has delays.
+    static boolean isCancellation(LogRecord record) {
+        for (var header : record.headers()) if (header.key().equals(CANCEL)) return record.key() != null;
+        return false;
+    }
+
     private static DueTime at(long timeMs, long nowMs) {
         return timeMs - nowMs > MAX_DELAY.toMillis()
                 ? new Invalid("it would wait for more than %d days".formatted(MAX_DELAY.toDays()))

@@ -113,6 +113,7 @@ public record BrokerRuntime(
                 groups,
                 transactions,
                 shares,
+                delays.queries(),
                 configs,
                 config.logDirs(),
                 config.requestLimits(),

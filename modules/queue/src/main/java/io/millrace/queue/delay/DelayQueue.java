@@ -1,6 +1,5 @@
 package io.millrace.queue.delay;
 
-import io.millrace.coordinator.delay.DelayLogEntry;
 import io.millrace.coordinator.delay.DelaySchedule;
 import io.millrace.coordinator.delay.DelaySchedule.Delivery;
 import io.millrace.coordinator.delay.DueRecordMemory;
@@ -8,8 +7,9 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import io.millrace.model.delay.DelayedAnswer;
+import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.record.LogRecord;
-import io.millrace.model.record.RecordBatch;
 import io.millrace.net.Loop;
 import io.millrace.queue.delay.DueBatchWriter.Outcome;
 import io.millrace.replica.Partition;
@@ -18,12 +18,10 @@ import io.millrace.replica.Shards;
 import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,8 +39,6 @@ final class DelayQueue {
     /// How long to wait for what earlier leaders have committed.
     private static final long REPLAY_RETRY_MS = 100;
 
-    private static final long MAX_READ_BYTES = 1 << 20;
-
     /// An iteration of the event loop applies no more records than this.
     private static final int MAX_RECORDS_AT_ONCE = 10_000;
 
@@ -54,7 +50,8 @@ final class DelayQueue {
 
     private final Shard shard;
     private final Partition partition;
-    private final RecordRangeReader reader;
+    private final DelayLog log;
+    private final QueueQueries queries;
     private final DueBatchWriter writer;
     private final DueBatchSender sender;
     private final Clock clock;
@@ -97,9 +94,9 @@ final class DelayQueue {
     DelayQueue(Dependencies dependencies, Partition partition, Runnable onClosed) {
         this.shard = dependencies.shard();
         this.partition = partition;
-        this.reader = dependencies.reader();
+        this.log = new DelayLog(dependencies, partition, this::close);
         this.writer = dependencies.writer();
-        this.sender = new DueBatchSender(shard, partition, reader, writer);
+        this.sender = new DueBatchSender(shard, partition, dependencies.reader(), writer);
         this.clock = dependencies.clock();
         this.onClosed = onClosed;
         var topic = partition.id().topicId();
@@ -107,6 +104,7 @@ final class DelayQueue {
                 ^ topic.getLeastSignificantBits()
                 ^ ((long) partition.id().index() << 48);
         this.schedule = new DelaySchedule(logId, dependencies.memory());
+        this.queries = new QueueQueries(schedule, log, clock);
         this.leaderEpoch = partition.leaderEpoch();
         this.nextOffset = partition.logStartOffset();
     }
@@ -116,6 +114,11 @@ final class DelayQueue {
         partition.addListener(partitionListener);
         beginRound();
         read();
+    }
+
+    /// Counts, lists or purges the records of a topic.
+    Promise<DelayedAnswer> ask(Uuid topicId, DelayedQuery query) {
+        return isInvalid ? Promise.completed(QueueQueries.INVALID_LOG) : queries.ask(topicId, query);
     }
 
     /// Whether it takes no more records, because too many keys are cancelled.
@@ -131,6 +134,8 @@ final class DelayQueue {
         partition.removeListener(partitionListener);
         if (timer != null) timer.cancel();
         schedule.close();
+        log.close();
+        queries.refuseAll(QueueQueries.NOT_READY);
         onClosed.run();
     }
 
@@ -163,7 +168,7 @@ final class DelayQueue {
 
     private void readNext() {
         isReading = true;
-        readFrom(new OffsetRange(nextOffset, roundEnd)).thenAccept(chunk -> {
+        log.read(new OffsetRange(nextOffset, roundEnd)).thenAccept(chunk -> {
             switch (chunk) {
                 case Chunk.Failed(var code) -> {
                     LOG.debug("{} cannot be read at offset {}: {}", partition, nextOffset, code);
@@ -178,10 +183,6 @@ final class DelayQueue {
                 }
             }
         });
-    }
-
-    private Promise<Chunk> readFrom(OffsetRange offsets) {
-        return reader.read(shard, partition, offsets, _ -> true, MAX_READ_BYTES);
     }
 
     private void apply(List<LogRecord> records, long next) {
@@ -224,6 +225,7 @@ final class DelayQueue {
                 offset,
                 cause.getMessage());
         isInvalid = true;
+        queries.refuseAll(QueueQueries.INVALID_LOG);
         earliestDueMs = Math.min(schedule.earliestDueMs(), clock.wallMs());
     }
 
@@ -236,6 +238,7 @@ final class DelayQueue {
             isReplayed = true;
             schedule.onReplayed();
         }
+        if (isRoundComplete) log.onApplied(nextOffset);
         work();
     }
 
@@ -245,8 +248,8 @@ final class DelayQueue {
         long nowMs = clock.wallMs();
         if (shard.image().level().includes(ClusterLevel.OVERLAPPING_DELIVERIES)) schedule.allowOverlaps();
         schedule.takeUnsent(nowMs).forEach(this::send);
-        for (var delivery : schedule.decide(nowMs, partition.logEndOffset())) append(delivery);
-        if (!isClosed) schedule.takeDiscarded().forEach(this::append);
+        for (var delivery : schedule.decide(nowMs, partition.logEndOffset())) log.append(delivery);
+        if (!isClosed) schedule.takeDiscarded().forEach(log::append);
         if (isClosed) return; // the log has failed, or another node leads
         load(schedule.nextToLoad(nowMs));
         if (nextCleanupMs - nowMs <= 0 || nextCleanupMs - nowMs > CLEANUP_MS) cleanUp(nowMs);
@@ -263,46 +266,13 @@ final class DelayQueue {
         timer = shard.loop().schedule(TimeUnit.MILLISECONDS.toNanos(Math.max(delayMs, 1)), this::read);
     }
 
-    private void append(DelayLogEntry entry) {
-        append(entry, List.of());
-    }
-
-    /// It is applied when it is committed. If the log fails, or another node leads, this queue ends.
-    private void append(DelayLogEntry entry, List<LogRecord> records) {
-        var batch = DelayBatches.ofEntry(entry, records, clock.wallMs()).build();
-        if (partition.append(new RecordBatch(batch, 0)).isEmpty()) close();
-    }
-
     /// Reads records that are due soon.
     private void load(@Nullable OffsetRange range) {
         if (range == null) return;
-        readAll(range, records -> {
+        log.readAll(range, records -> {
             if (records == null) schedule.onNotLoaded(clock.wallMs());
             else schedule.onLoaded(records, clock.wallMs());
             readSoon();
-        });
-    }
-
-    /// Passes all records of a range to `whenRead`, or null if they cannot be read now.
-    private void readAll(OffsetRange range, Consumer<@Nullable List<LogRecord>> whenRead) {
-        readFrom(range.first(), range, new ArrayList<>(), whenRead);
-    }
-
-    private void readFrom(
-            long offset, OffsetRange range, List<LogRecord> found, Consumer<@Nullable List<LogRecord>> whenRead) {
-        if (offset >= range.end()) {
-            whenRead.accept(found);
-            return;
-        }
-        readFrom(new OffsetRange(offset, range.end())).thenAccept(chunk -> {
-            if (isClosed) return;
-            switch (chunk) {
-                case Chunk.Failed _ -> whenRead.accept(null);
-                case Chunk.Records(var records, long next) -> {
-                    found.addAll(records);
-                    readFrom(next, range, found, whenRead);
-                }
-            }
         });
     }
 
@@ -320,7 +290,7 @@ final class DelayQueue {
             case DONE -> schedule.confirm(delivery);
             case UNKNOWN_PRODUCER -> {
                 var entry = schedule.onUnknownProducer(delivery, partition.logEndOffset());
-                if (entry != null) append(entry);
+                if (entry != null) log.append(entry);
             }
             case FAILED -> schedule.onFailed(delivery, clock.wallMs());
         }
@@ -330,9 +300,9 @@ final class DelayQueue {
     private void cleanUp(long nowMs) {
         nextCleanupMs = nowMs + CLEANUP_MS;
         var confirmed = schedule.takeConfirmations();
-        if (confirmed != null) append(confirmed);
+        if (confirmed != null) log.append(confirmed);
         schedule.endDeleted((target, index) -> writer.isDeleted(shard, target, index))
-                .forEach(this::append);
+                .forEach(log::append);
         schedule.dropDeleted((target, index) -> writer.isDeleted(shard, target, index), nowMs);
         move(schedule.nextToMove(nowMs));
         long end = schedule.deletableEnd(nowMs);
@@ -348,9 +318,9 @@ final class DelayQueue {
     /// Copies the records that wait in this range to the end of the log.
     private void move(@Nullable OffsetRange range) {
         if (range == null) return;
-        readAll(range, records -> {
+        log.readAll(range, records -> {
             if (records == null) schedule.onNotMoved(clock.wallMs());
-            else for (var moved : schedule.move(records)) if (!isClosed) append(moved.entry(), moved.records());
+            else for (var moved : schedule.move(records)) if (!isClosed) log.append(moved.entry(), moved.records());
             readSoon();
         });
     }

@@ -28,6 +28,8 @@ public final class DelayRuntime {
     private final PerShard<BrokerClients> storeClients;
 
     private final PerShard<BrokerClients> deliveryClients;
+    private final PerShard<BrokerClients> queryClients;
+
     private final PerShard<DelayQueues> queues;
 
     public DelayRuntime(
@@ -36,6 +38,7 @@ public final class DelayRuntime {
         this.shards = shards;
         this.storeClients = BrokerClients.perShard(context, shards, "delayed records");
         this.deliveryClients = BrokerClients.perShard(context, shards, "records that are due");
+        this.queryClients = BrokerClients.perShard(context, shards, "queries about delayed records");
         var batches = new DelayBatches(context);
         var writer = new DueBatchWriter(deliveryClients::of, batches, context.metrics());
         this.queues = new PerShard<>(shards, shard -> new DelayQueues(shard, shards, context, writer));
@@ -60,6 +63,11 @@ public final class DelayRuntime {
     /// Creates the extension with which partitions hand their delayed records to this runtime.
     public PartitionExtension.Factory extensionFactory() {
         return DelayedAppends.factory(context, shards, delayedRecords);
+    }
+
+    /// Counts, lists and purges the records that wait.
+    public DelayedQueries queries() {
+        return new DelayedQueries(shards, queryClients::of, this::findQueue);
     }
 
     DelayedRecords delayedRecords() {
@@ -88,5 +96,6 @@ public final class DelayRuntime {
         queues.of(shard).close();
         storeClients.of(shard).close();
         deliveryClients.of(shard).close();
+        queryClients.of(shard).close();
     }
 }

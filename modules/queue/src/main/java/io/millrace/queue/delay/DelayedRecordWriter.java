@@ -99,7 +99,7 @@ final class DelayedRecordWriter implements DelayedRecords {
     }
 
     /// The partitions of a topic are spread over those of `__delayed_records`. The result never changes.
-    private static int indexOf(PartitionId target, int partitions) {
+    static int indexOf(PartitionId target, int partitions) {
         long topic =
                 target.topicId().getMostSignificantBits() ^ target.topicId().getLeastSignificantBits();
         return Math.floorMod((int) (topic ^ (topic >>> 32)) + target.index(), partitions);

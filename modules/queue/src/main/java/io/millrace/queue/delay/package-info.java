@@ -10,6 +10,7 @@
 /// - **Thread** [DelayedAppends] and [DelayQueue] belong to the loop of their partition.
 ///
 /// Read [DelayedAppends] first, then [DelayQueue]. [DelayQueues] starts and ends the queues.
+/// [DelayedQueries] counts, lists and purges the records that wait.
 @NullMarked
 package io.millrace.queue.delay;
 

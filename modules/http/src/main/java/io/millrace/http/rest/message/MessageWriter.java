@@ -37,10 +37,15 @@ public final class MessageWriter {
                 .field("partition", message.partition())
                 .field("offset", message.offset())
                 .field("timestamp", message.timestamp());
+        writeContent(message, mayBeJson, out);
+        out.endObject();
+    }
+
+    /// The fields for key, value and headers.
+    static void writeContent(StoredMessage message, boolean mayBeJson, JsonOutput out) {
         writeText("key", message.key(), "key_encoding", false, out);
         writeText("value", message.value(), "encoding", mayBeJson, out);
         writeHeaders(message, out);
-        out.endObject();
     }
 
     private static void writeText(

@@ -1,0 +1,39 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.MissingRights;
+import io.millrace.client.topic.DelayedRecordQueries;
+import io.millrace.json.Json;
+import io.millrace.model.access.Operation;
+import org.apache.kafka.common.Uuid;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `millrace topic delayed purge NAME`: no delayed record that waits is delivered.
+@Command(
+        name = "purge",
+        description = "Delete all delayed records that wait, with or without a key.",
+        footer = {
+            "",
+            "Asks for confirmation; scripts use --yes. Records that are in the topic already stay.",
+            "Example: millrace topic delayed purge reminders --yes",
+            "JSON: {\"name\",\"purged\"}"
+        })
+final class DelayedPurge extends DelayedCommand {
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Override
+    void execute(DelayedRecordQueries queries, Uuid topicId) throws Exception {
+        confirmation.require(context(), "Delete all delayed records of %s? They are lost permanently.".formatted(name));
+        long purged = queries.purge(name, topicId);
+        if (json) print(Json.object("name", name, "purged", purged));
+        else out().println("purged %s of %s".formatted(CountFormat.format(purged, "delayed record"), name));
+    }
+
+    @Override
+    protected MissingRights missingRights() {
+        return new MissingRights(Operation.DELETE, name);
+    }
+}

@@ -1,0 +1,98 @@
+package io.millrace.client.topic;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.KafkaSession;
+import io.millrace.model.access.Operation;
+import io.millrace.model.delay.DelayedAnswer;
+import io.millrace.model.delay.DelayedAnswer.Counted;
+import io.millrace.model.delay.DelayedAnswer.Listed;
+import io.millrace.model.delay.DelayedQuery;
+import io.millrace.wire.DelayedRecordsField;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Counts, lists and purges the delayed records of a topic that wait. Any node answers; the client needs the right to
+/// describe, to read or to delete the topic.
+///
+/// Each method takes the id that the topic must have, or `Uuid.ZERO_UUID` for whichever topic has the name. It throws a
+/// [ClientException] if the cluster refuses.
+public final class DelayedRecordQueries {
+    /// How long to wait for one response. A node may have to read a long log.
+    public static final Duration TIMEOUT = Duration.ofSeconds(25);
+
+    /// For so long a query is repeated while leaders change.
+    private static final Duration RETRY_TIME = Duration.ofSeconds(10);
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    /// Sends a request to any node.
+    @FunctionalInterface
+    public interface Transport {
+        ApiMessage send(ApiKeys api, short version, ApiMessage request) throws IOException, InterruptedException;
+    }
+
+    /// Explains that the client lacks a right on a topic.
+    @FunctionalInterface
+    private interface Refusals {
+        ClientException of(String topic, Operation needed) throws InterruptedException;
+    }
+
+    private final Transport transport;
+    private final Refusals refusals;
+
+    private DelayedRecordQueries(Transport transport, Refusals refusals) {
+        this.transport = transport;
+        this.refusals = refusals;
+    }
+
+    /// For a client inside a node.
+    public static DelayedRecordQueries of(KafkaSession kafka) {
+        return new DelayedRecordQueries(
+                (api, version, request) -> kafka.send(kafka.nodeId(), api, version, request, ApiMessage.class, TIMEOUT),
+                (topic, needed) -> TopicMetadata.refusal(
+                        kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic, "topic " + topic, needed));
+    }
+
+    /// For a client with connections of its own.
+    public static DelayedRecordQueries over(Transport transport) {
+        return new DelayedRecordQueries(
+                transport,
+                (topic, _) ->
+                        ClientException.refused(Errors.TOPIC_AUTHORIZATION_FAILED, Optional.empty(), "topic " + topic));
+    }
+
+    /// How many records wait, and when the first is due.
+    public Counted count(String topic, Uuid topicId) throws IOException, InterruptedException {
+        return (Counted) ask(topic, topicId, new DelayedQuery.Count(), Operation.DESCRIBE);
+    }
+
+    /// The records that are due first, after those of earlier pages.
+    public Listed list(String topic, Uuid topicId, DelayedQuery.Page page) throws IOException, InterruptedException {
+        return (Listed) ask(topic, topicId, page, Operation.READ);
+    }
+
+    /// Drops all records that wait, and returns their number. It is too low if the request had to be repeated.
+    public long purge(String topic, Uuid topicId) throws IOException, InterruptedException {
+        return ((Counted) ask(topic, topicId, new DelayedQuery.Purge(), Operation.DELETE)).records();
+    }
+
+    private DelayedAnswer ask(String topic, Uuid topicId, DelayedQuery query, Operation needed)
+            throws IOException, InterruptedException {
+        var question = new DelayedRecordsField.Question(topic, topicId, DelayedRecordsField.ALL_LOGS, query);
+        long deadlineNs = System.nanoTime() + RETRY_TIME.toNanos();
+        while (true) {
+            var response = transport.send(question.api(), question.version(), DelayedRecordsField.request(question));
+            var answer = DelayedRecordsField.answer(response);
+            if (!(answer instanceof DelayedAnswer.Failed(var code, var reason))) return answer;
+            if (code == Errors.TOPIC_AUTHORIZATION_FAILED) throw refusals.of(topic, needed);
+            var refusal = ClientException.refused(code, Optional.of(reason), "topic " + topic);
+            if (!refusal.failure().isTemporary() || System.nanoTime() - deadlineNs >= 0) throw refusal;
+            Thread.sleep(RETRY_DELAY);
+        }
+    }
+}

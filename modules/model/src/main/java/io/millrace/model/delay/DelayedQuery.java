@@ -1,0 +1,24 @@
+package io.millrace.model.delay;
+
+/// What to do with the delayed records of a topic that wait.
+public sealed interface DelayedQuery {
+    /// Count them, and find when the first record is due.
+    record Count() implements DelayedQuery {}
+
+    /// List them in the order of their positions.
+    ///
+    /// @param after only records behind this position
+    /// @param max   from 1 to [#MAX_RECORDS]
+    record Page(DelayedPosition after, int max) implements DelayedQuery {
+        public static final int MAX_RECORDS = 1_000;
+        /// A page ends early when its records have this size.
+        public static final long MAX_BYTES = 1 << 20;
+
+        public Page {
+            if (max < 1 || max > MAX_RECORDS) throw new IllegalArgumentException("a page of " + max + " records");
+        }
+    }
+
+    /// Drop them all.
+    record Purge() implements DelayedQuery {}
+}
