@@ -67,6 +67,7 @@ import io.millrace.broker.txn.ProducerIdOnDemand;
 import io.millrace.broker.txn.WriteTxnMarkersHandler;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.queue.delivery.DeliveryCountsHandler;
 import io.millrace.queue.delivery.ShareAcknowledgeHandler;
 import io.millrace.queue.delivery.ShareFetchHandler;
 import io.millrace.queue.retention.GroupPositionsHandler;
@@ -293,8 +294,10 @@ public final class ApiTable {
                 ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
                 0,
                 1,
-                new ShareGroupLevelCheck<>(
-                        new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds())));
+                new ShareGroupLevelCheck<>(new DeliveryCountsHandler(
+                        new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds()),
+                        shareRequests,
+                        shareStore)));
         register(
                 ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
                 0,

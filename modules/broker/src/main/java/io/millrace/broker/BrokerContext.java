@@ -8,6 +8,7 @@ import io.millrace.model.access.AccessRules;
 import io.millrace.queue.delay.DelayedQueries;
 import io.millrace.queue.delivery.DeliveryContext;
 import io.millrace.queue.delivery.DeliveryMetrics;
+import io.millrace.queue.delivery.LookaheadMemory;
 import io.millrace.queue.delivery.ShareDeliveries;
 import io.millrace.queue.delivery.ShareRequests;
 import io.millrace.queue.sharestate.DeadLetterTopics;
@@ -119,7 +120,8 @@ public record BrokerContext(
                 configs,
                 shardContext.clock());
         return new ShareRequests(
-                new ShareDeliveries(shards, context, new DeliveryMetrics(shardContext.metrics())),
+                new ShareDeliveries(
+                        shards, context, new DeliveryMetrics(shardContext.metrics()), LookaheadMemory.forHeap()),
                 SessionLimits.forHeap(limits.shareSessions()));
     }
 

@@ -2,8 +2,6 @@ package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
-import io.millrace.coordinator.sharestate.StateBatch;
-import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.replica.Shard;
@@ -13,7 +11,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The stored states of share groups in memory. Reads and writes complete at once, unless a test holds them.
@@ -54,8 +51,13 @@ final class InMemoryShareStates implements ShareStateStore {
 
     private ReadResult read(SharePartition partition, int leaderEpoch) {
         var state = stateOf(partition);
-        var read =
-                new ShareState(state.epoch(), leaderEpoch, state.startOffset(), state.completeCount(), state.batches());
+        var read = new ShareState(
+                state.epoch(),
+                leaderEpoch,
+                state.startOffset(),
+                state.completeCount(),
+                state.batches(),
+                state.progress());
         states.put(partition, read);
         return new ReadResult.Found(read);
     }
@@ -93,26 +95,32 @@ final class InMemoryShareStates implements ShareStateStore {
 
     private void apply(SharePartition partition, Change change) {
         changes.add(change);
-        var state = stateOf(partition);
-        var byOffset = new TreeMap<Long, StateBatch>();
-        for (var batches : List.of(state.batches(), change.batches()))
-            for (var batch : batches)
-                for (long offset = batch.offsets().first();
-                        offset < batch.offsets().end();
-                        offset++)
-                    byOffset.put(
-                            offset,
-                            new StateBatch(new OffsetRange(offset, offset + 1), batch.state(), batch.deliveryCount()));
-        var remaining = new ArrayList<>(byOffset.tailMap(change.startOffset()).values());
         states.put(
                 partition,
-                new ShareState(
-                        change.epoch(), change.leaderEpoch(), change.startOffset(), change.completeCount(), remaining));
+                stateOf(partition)
+                        .after(
+                                change.leaderEpoch(),
+                                change.startOffset(),
+                                change.completeCount(),
+                                change.batches(),
+                                change.progress()));
     }
 
     @Override
     public Promise<Map<SharePartition, SummaryResult>> summaries(Shard caller, Collection<SharePartition> partitions) {
-        throw new UnsupportedOperationException("only for administrators");
+        var summaries = new HashMap<SharePartition, SummaryResult>();
+        for (var partition : partitions) {
+            var state = stateOf(partition);
+            summaries.put(
+                    partition,
+                    new SummaryResult.Found(
+                            state.startOffset(),
+                            state.leaderEpoch(),
+                            state.completeCount(),
+                            state.progress().skippedEnd() > 0,
+                            state.epoch()));
+        }
+        return Promise.completed(summaries);
     }
 
     @Override

@@ -111,7 +111,9 @@ class ShareFetchHandlerTest {
                 TestRequests.configs(Map.of()),
                 fixture.clock);
         requests = new ShareRequests(
-                new ShareDeliveries(fixture.shards, context, new DeliveryMetrics(metrics)), new SessionLimits(4, 100));
+                new ShareDeliveries(
+                        fixture.shards, context, new DeliveryMetrics(metrics), new LookaheadMemory(1 << 20)),
+                new SessionLimits(4, 100));
         a = new ShareMember(fixture, requests, "a", 0);
         b = new ShareMember(fixture, requests, "b", 1);
     }

@@ -1,15 +1,13 @@
 package io.millrace.queue.delivery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.TestRequests;
-import io.millrace.coordinator.delivery.DeliveryLimits;
-import io.millrace.coordinator.delivery.DeliveryOrder;
-import io.millrace.coordinator.delivery.InFlightRecords;
-import io.millrace.coordinator.delivery.OrderedRecords;
-import io.millrace.coordinator.delivery.RetryBackoff;
+import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.Metrics;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import java.io.IOException;
@@ -28,7 +26,7 @@ class TraitsReaderTest {
     void largeRecordsAreReadInParts(@TempDir Path dir) throws IOException {
         try (var fixture = new BrokerFixture(dir, 1)) {
             fixture.createOrders(1);
-            for (int i = 0; i < 10; i++) fixture.append(0, RECORD_BYTES);
+            for (int i = 0; i < 3; i++) fixture.append(0, RECORD_BYTES);
             var context = new DeliveryContext(
                     new InMemoryShareStates(),
                     (_, _, _, _) -> Promise.completed(Errors.NONE),
@@ -36,21 +34,23 @@ class TraitsReaderTest {
                     fixture.shardContext.codecs().reader(),
                     TestRequests.configs(Map.of()),
                     fixture.clock);
-            var limits = new DeliveryLimits(2_000, 5, 30_000, true, false, RetryBackoff.NONE);
-            var settings = new DeliverySettings(limits, false, "earliest", new DeliveryOrder(true, false), -1);
-            var records = new InFlightRecords(0);
-            var ordered = new OrderedRecords(records);
             var shard = fixture.shard(0);
-            var partition = fixture.orders(0);
-            var slices = new SliceReader(shard, partition, () -> settings, context);
-            slices.recordSize().add(1, RECORD_BYTES);
-            var visible = new VisibleRecords(shard, partition, slices, null, context);
-            var source = new AcquiringRead.Source(shard, partition, records, ordered, visible, settings);
-            for (long end : new long[] {4, 8, 10}) {
-                var read = new TraitsReader(source, ordered, context).readMissing();
+            var loop = new DeliveryLoop(
+                    shard,
+                    context,
+                    new DeliverySettingsCache(shard, context.configs()),
+                    new DeliveryMetrics(Metrics.NONE),
+                    new LookaheadMemory(0));
+            var source =
+                    new DeliverySource(new SharePartition("app", BrokerFixture.ORDERS, 0), fixture.orders(0), loop);
+
+            for (long first = 0; first < 3; first++) {
+                var read = new TraitsReader(source).read(first);
                 fixture.runAll();
-                assertEquals(AcquireResult.NOTHING, read.value());
-                assertEquals(end, ordered.end());
+
+                assertEquals(
+                        first + 1,
+                        assertInstanceOf(TraitsReader.Found.class, read.value()).end());
             }
         }
     }

@@ -109,7 +109,9 @@ class ViewDeliveryTest {
                 TestRequests.configs(Map.of()),
                 fixture.clock);
         var requests = new ShareRequests(
-                new ShareDeliveries(fixture.shards, context, new DeliveryMetrics(metrics)), new SessionLimits(4, 100));
+                new ShareDeliveries(
+                        fixture.shards, context, new DeliveryMetrics(metrics), new LookaheadMemory(1 << 20)),
+                new SessionLimits(4, 100));
         a = new ShareMember(fixture, requests, "a", 0, EU);
         b = new ShareMember(fixture, requests, "b", 1, EU);
     }

@@ -9,6 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.broker.BrokerFixture;
 import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.OffsetSet;
+import io.millrace.coordinator.sharestate.Pause;
+import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
@@ -29,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiMessageType;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
@@ -38,6 +42,7 @@ import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,7 +101,7 @@ class ShareStateStoreTest {
             @Override
             public Promise<Outcome> send(ApiKeys api, short version, ApiMessage request, Duration timeout) {
                 requests.add(api);
-                var response = handle(shard, version, request.duplicate());
+                var response = handle(shard, version, copyOf(request, version));
                 if (lostResponses == 0) return response;
                 lostResponses--;
                 return response.map(_ -> new Outcome.NoResponse("lost"));
@@ -248,12 +253,36 @@ class ShareStateStoreTest {
         read(FIRST, 3);
         await(write(FIRST, 3, 100, batch(100, 105, ACKNOWLEDGED)));
         assertEquals(Errors.NONE, await(store().reset(fixture.shard(1), FIRST, 40)));
-        assertEquals(new SummaryResult.Found(40, 3, 0), await(summary(1)));
+        assertEquals(new SummaryResult.Found(40, 3, 0, false, 1), await(summary(1)));
         assertEquals(Errors.FENCED_STATE_EPOCH, await(write(FIRST, 3, 101)));
         assertEquals(new ReadResult.Found(ShareState.initial(1, 3, 40)), read(FIRST, 3));
         assertEquals(Errors.NONE, await(store().delete(fixture.shard(1), FIRST)));
         assertEquals(Errors.NONE, await(store().delete(fixture.shard(1), FIRST)));
         assertEquals(new SummaryResult.Found(-1, 0, 0), await(summary(1)));
+    }
+
+    /// With its tagged fields.
+    private static ApiMessage copyOf(ApiMessage request, short version) {
+        var copy = ApiMessageType.fromApiKey(request.apiKey()).newRequest();
+        copy.read(MessageUtil.toByteBufferAccessor(request, version), version);
+        return copy;
+    }
+
+    @Test
+    void pausesAndFinishedRecordsAreStored() {
+        createStateTopic();
+        load();
+        read(FIRST, 3);
+        var paused =
+                List.of(new StateBatch(new OffsetRange(100, 110), DeliveryState.AVAILABLE, 1, new Pause(9_000, 500)));
+        for (long offset : new long[] {102, 105}) {
+            var change = new Change(0, 3, 100, 2, paused, new Progress(OffsetSet.EMPTY.with(offset, offset + 1), 100));
+            assertEquals(Errors.NONE, await(store().write(fixture.shard(0), FIRST, change)));
+        }
+
+        var progress = new Progress(OffsetSet.EMPTY.with(102, 103).with(105, 106), 100);
+        assertEquals(new ReadResult.Found(new ShareState(0, 4, 100, 2, paused, progress)), read(FIRST, 4));
+        assertEquals(new SummaryResult.Found(100, 4, 2, true, 0), await(summary(1)));
     }
 
     @Test

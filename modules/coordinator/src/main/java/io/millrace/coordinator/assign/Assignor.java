@@ -15,8 +15,8 @@ public enum Assignor {
     /// topics go to the same member (co-partitioning).
     RANGE("range"),
 
-    /// For share groups, whose members may share a partition: every member has partitions, and every partition has
-    /// members. Within that, members keep their partitions.
+    /// For share groups, whose members share partitions: every member has all partitions of its topics, unless the
+    /// group is very large.
     SIMPLE("simple");
 
     private final String kafkaName;

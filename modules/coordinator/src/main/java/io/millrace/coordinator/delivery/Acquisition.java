@@ -23,6 +23,9 @@ public final class Acquisition implements BatchSelection {
 
     private boolean isFull;
 
+    /// Whether the size of the state allowed a later end offset at the beginning.
+    private final boolean mayExtend;
+
     /// @param fetchOffset where the log was read; the first batch may begin before it
     public Acquisition(
             InFlightRecords records,
@@ -38,6 +41,7 @@ public final class Acquisition implements BatchSelection {
         this.fetchOffset = fetchOffset;
         this.nextOffset = fetchOffset;
         this.nowMs = nowMs;
+        this.mayExtend = records.mayExtend();
     }
 
     @Override
@@ -69,7 +73,7 @@ public final class Acquisition implements BatchSelection {
     private void takeAvailable(long first, long end) {
         long offset = first;
         while (!isFull) {
-            var run = records.findAvailable(offset, end, nowMs);
+            var run = records.findAvailable(offset, end);
             if (run == null) break;
             offset = run.first() + take(run);
         }
@@ -102,14 +106,18 @@ public final class Acquisition implements BatchSelection {
     }
 
     private long allowedCount(RecordRun run) {
-        if (isSuspect(run)) return count() > 0 ? 0 : Math.min(suspectCount(run), options.maxRecords());
-        long allowed = options.isRecordLimit() ? options.maxRecords() - count() : Integer.MAX_VALUE - count();
-        return run.first() < records.endOffset() ? allowed : Math.min(allowed, newCount(run));
+        boolean isNew = run.status().deliveryCount() == 0;
+        if (isNew && !(run.first() < records.endOffset() ? records.mayBegin() : mayExtend)) return 0;
+        return Math.min(wantedCount(run), lockableCount(run));
     }
 
-    /// How many records may be delivered for the first time: whole batches if possible, but at most twice as many
-    /// as the limit.
-    private long newCount(RecordRun run) {
+    private long wantedCount(RecordRun run) {
+        if (isSuspect(run)) return count() > 0 ? 0 : Math.min(suspectCount(run), options.maxRecords());
+        return (options.isRecordLimit() ? options.maxRecords() : Integer.MAX_VALUE) - count();
+    }
+
+    /// How many of the records the locks allow: whole batches if possible, but at most twice as many as the limit.
+    private long lockableCount(RecordRun run) {
         long free = records.freeLocks(limits);
         boolean fits = !options.isRecordLimit() && free > 0 && run.count() <= free + limits.maxRecordLocks();
         return fits ? run.count() : free;

@@ -2,7 +2,7 @@ package io.millrace.coordinator.delivery;
 
 /// On what the order of deliveries depends, besides the offsets.
 ///
-/// @param byKey      records of one key go to one member at a time, in their order
+/// @param byKey      a record is delivered only when all earlier records of its key have ended
 /// @param byPriority records with a higher priority are delivered first
 public record DeliveryOrder(boolean byKey, boolean byPriority) {
 

@@ -1,72 +1,58 @@
 package io.millrace.coordinator.delivery;
 
 import io.millrace.coordinator.sharestate.DeliveryState;
-import org.jspecify.annotations.Nullable;
+import io.millrace.coordinator.sharestate.Pause;
+import io.millrace.coordinator.sharestate.StateBatch;
+import io.millrace.model.OffsetRange;
 
-/// The state of a record for one share group.
-///
-/// @param deliveryCount how often it was delivered, also to the member that has it now
-/// @param member        who has the record; null unless it is `ACQUIRED`
-/// @param timeMs        of an `ACQUIRED` record, until when the member has it; of an `AVAILABLE` one, from when
-///                      on it can be delivered; otherwise 0
-/// @param reason        of an `ARCHIVING` one, why it is not delivered any more; null if it is not known
-record DeliveryStatus(
-        DeliveryState state,
-        int deliveryCount,
-        @Nullable String member,
-        long timeMs,
-        @Nullable DeadReason reason) {
-
-    DeliveryStatus(DeliveryState state, int deliveryCount, @Nullable String member, long timeMs) {
-        this(state, deliveryCount, member, timeMs, null);
-    }
-
+/// The state of a record that is not finished, for one share group. Times are on the clock of [InFlightRecords].
+sealed interface DeliveryStatus {
     /// Of a record that was never delivered.
-    static final DeliveryStatus NEW = available(0, 0);
+    DeliveryStatus NEW = new Ready(0);
 
-    /// Of an offset without a record. That is the status which most of its neighbours get in the end, so that they are
-    /// in one run with it.
-    static final DeliveryStatus NO_RECORD = new DeliveryStatus(DeliveryState.ACKNOWLEDGED, 1, null, 0);
+    /// How often the record was delivered, also to the member that has it now.
+    int deliveryCount();
 
-    static DeliveryStatus available(int deliveryCount, long fromMs) {
-        return new DeliveryStatus(DeliveryState.AVAILABLE, deliveryCount, null, fromMs);
-    }
+    /// Can be delivered.
+    record Ready(int deliveryCount) implements DeliveryStatus {}
 
-    /// Delivered once more, to `member`.
-    DeliveryStatus acquiredBy(String member, long untilMs) {
-        return new DeliveryStatus(DeliveryState.ACQUIRED, deliveryCount + 1, member, untilMs);
-    }
+    /// A member has the record.
+    record Acquired(int deliveryCount, String member, long untilMs) implements DeliveryStatus {}
 
-    DeliveryStatus renewed(long untilMs) {
-        return new DeliveryStatus(DeliveryState.ACQUIRED, deliveryCount, member, untilMs);
-    }
-
-    DeliveryStatus acknowledged() {
-        return new DeliveryStatus(DeliveryState.ACKNOWLEDGED, deliveryCount, null, 0);
-    }
-
-    DeliveryStatus archived() {
-        return new DeliveryStatus(DeliveryState.ARCHIVED, deliveryCount, null, 0);
-    }
+    /// Waits for its retry.
+    record Paused(int deliveryCount, long untilMs) implements DeliveryStatus {}
 
     /// Not delivered any more, and not in the dead-letter topic yet.
-    DeliveryStatus archiving(DeadReason why) {
-        return new DeliveryStatus(DeliveryState.ARCHIVING, deliveryCount, null, 0, why);
+    record Dead(int deliveryCount, DeadReason reason) implements DeliveryStatus {}
+
+    default boolean isHeldBy(String member) {
+        return this instanceof Acquired acquired && acquired.member().equals(member);
     }
 
-    boolean isFinal() {
-        return state.isFinal();
+    /// Whether the record can be delivered now or later, and no member has it.
+    default boolean isWaiting() {
+        return this instanceof Ready || this instanceof Paused;
     }
 
-    boolean isAvailableAt(long nowMs) {
-        return state == DeliveryState.AVAILABLE && timeMs <= nowMs;
+    /// The status of stored records that are not in a final state.
+    static DeliveryStatus of(StateBatch stored, Moment now) {
+        if (stored.state() == DeliveryState.ARCHIVING) return new Dead(stored.deliveryCount(), DeadReason.UNKNOWN);
+        long pauseMs = stored.pause().remainingMs(now.wallMs());
+        return pauseMs > 0 ? new Paused(stored.deliveryCount(), now.ms() + pauseMs) : new Ready(stored.deliveryCount());
     }
 
-    boolean isAcquired() {
-        return state == DeliveryState.ACQUIRED;
-    }
-
-    boolean isHeldBy(String otherMember) {
-        return isAcquired() && otherMember.equals(member);
+    /// The form in which it is stored. Who has a record is not: after a failure it is available again, as often
+    /// delivered as before.
+    default StateBatch toStored(OffsetRange offsets, Moment now) {
+        return switch (this) {
+            case Ready(int count) -> new StateBatch(offsets, DeliveryState.AVAILABLE, count);
+            case Acquired(int count, var _, var _) -> new StateBatch(offsets, DeliveryState.AVAILABLE, count - 1);
+            case Paused(int count, long untilMs) -> {
+                long pauseMs = Math.max(0, untilMs - now.ms());
+                yield new StateBatch(
+                        offsets, DeliveryState.AVAILABLE, count, new Pause(now.wallMs() + pauseMs, pauseMs));
+            }
+            case Dead(int count, var _) -> new StateBatch(offsets, DeliveryState.ARCHIVING, count);
+        };
     }
 }

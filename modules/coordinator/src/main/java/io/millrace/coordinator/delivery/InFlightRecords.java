@@ -1,12 +1,15 @@
 package io.millrace.coordinator.delivery;
 
-import io.millrace.coordinator.sharestate.DeliveryState;
-import io.millrace.coordinator.sharestate.StateBatch;
+import io.millrace.coordinator.delivery.DeliveryStatus.Acquired;
+import io.millrace.coordinator.delivery.DeliveryStatus.Dead;
+import io.millrace.coordinator.delivery.DeliveryStatus.Paused;
+import io.millrace.coordinator.delivery.DeliveryStatus.Ready;
+import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.OffsetRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.ToLongFunction;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -15,330 +18,421 @@ import org.jspecify.annotations.Nullable;
 ///
 /// What holds after every method:
 /// 1. At most one member has a record, until it acknowledges the record or its lock expires.
-/// 2. Every record before the start offset is in a final state, or is deleted.
+/// 2. Every record before the start offset is finished, or is deleted.
 /// 3. No record from the end offset on was ever delivered.
 /// 4. What [#takeChanges] has returned, together with everything before, is the state. Only who has which record
 ///    is not stored.
 ///
 /// Times are in milliseconds on a clock that does not go back.
 public final class InFlightRecords {
-
     /// There is nothing to deliver now.
     public static final long NONE = -1;
 
-    /// While there are so many runs of records in the same state, no record is delivered for the first time.
-    static final int MAX_RUNS = 10_000;
+    /// While there are so many runs of unfinished records, no record is delivered for the first time.
+    static final int MAX_RUNS = 20_000;
+
+    /// While the finished records take so much, the end offset stays. That is enough for 8 million scattered records.
+    static final int MAX_FINISHED_BYTES = 1 << 20;
+
+    /// The same if they are stored as batches.
+    static final int MAX_FINISHED_RANGES = 5_000;
+
+    /// With more runs, pauses are rounded up so that they end together.
+    private static final int MAX_RUNS_WITH_EXACT_PAUSES = 1_000;
 
     private final RecordRuns runs;
-    private boolean isChanged;
+    private final UnstoredChanges changes;
+    private RecordObserver observer = RecordObserver.NONE;
+    private long end;
+    private boolean isStoredAsBatches;
+
+    /// No lock expires before it.
+    private long nextExpiryMs = Long.MAX_VALUE;
+
+    /// No pause ends before it.
+    private long nextRetryMs = Long.MAX_VALUE;
 
     /// The records that have ended without success since the last [#takeDeadCount].
-    private long deadCount;
+    private long newDeadCount;
 
     /// Without a stored state.
     ///
     /// @param startOffset the first record to deliver
     public InFlightRecords(long startOffset) {
-        runs = new RecordRuns(startOffset);
-        isChanged = true;
+        this(ShareState.initial(0, 0, startOffset), new Moment(0, 0));
+        changes.onStartChanged();
     }
 
     /// The state as it was stored.
-    ///
-    /// @param logEnd one past the last record in the log. Later offsets are ignored: their records were lost,
-    ///               and others will get them.
-    public InFlightRecords(long startOffset, List<StateBatch> stored, long logEnd) {
-        runs = new RecordRuns(Math.min(startOffset, logEnd));
-        isChanged = startOffset > logEnd;
-        for (var batch : stored) {
-            long first = Math.max(runs.end(), batch.offsets().first());
-            long end = Math.min(logEnd, batch.offsets().end());
-            if (first >= end) continue;
-            runs.append(new RecordRun(runs.end(), first, DeliveryStatus.NEW, false));
-            var status = batch.state() == DeliveryState.ACQUIRED
-                    ? DeliveryStatus.available(batch.deliveryCount(), 0)
-                    : new DeliveryStatus(batch.state(), batch.deliveryCount(), null, 0);
-            runs.append(new RecordRun(first, end, status, false));
+    public InFlightRecords(ShareState stored, Moment now) {
+        var finished = stored.progress().finished();
+        for (var batch : stored.batches())
+            if (batch.state().isFinal())
+                finished =
+                        finished.with(batch.offsets().first(), batch.offsets().end());
+        runs = new RecordRuns(stored.startOffset(), finished);
+        changes = new UnstoredChanges(runs);
+        end = stored.endOffset();
+        if (runs.start() > stored.startOffset()) changes.onStartChanged();
+        for (var batch : stored.batches()) {
+            long first = Math.max(runs.start(), batch.offsets().first());
+            var status = DeliveryStatus.of(batch, now);
+            if (batch.state().isFinal() || first >= batch.offsets().end() || status.equals(DeliveryStatus.NEW))
+                continue;
+            runs.set(first, batch.offsets().end(), status, false);
+            noteTime(status);
         }
-        removeFinal();
     }
 
-    /// Every record before it is final.
+    /// Every record before it is finished.
     public long startOffset() {
         return runs.start();
     }
 
     /// No record from here on was delivered.
     public long endOffset() {
-        return runs.end();
+        return Math.max(end, runs.start());
     }
 
-    /// How many records were delivered and are not final.
-    public long unfinishedCount() {
-        return runs.unfinishedCount();
+    /// The first offset from `offset` on that is not finished.
+    public long nextUnfinished(long offset) {
+        return runs.nextUnfinished(offset);
+    }
+
+    /// The first record that was never delivered. It need not exist yet.
+    public long firstNewOffset() {
+        return runs.firstNew();
+    }
+
+    /// How many records members have.
+    public long acquiredCount() {
+        return runs.acquiredCount();
+    }
+
+    /// How many records wait for their retry.
+    public long pausedCount() {
+        return runs.pausedCount();
+    }
+
+    /// How many records have to be written to the dead-letter topic.
+    public long deadCount() {
+        return runs.deadCount();
+    }
+
+    /// How many offsets before `logEnd` are not finished.
+    public long unfinishedCount(long logEnd) {
+        return Math.max(0, logEnd - runs.start() - runs.finished().count(0, logEnd));
+    }
+
+    /// Says whether the store has a batch for each range of finished records, so that there may be fewer ranges.
+    public void setStoredAsBatches(boolean isStoredAsBatches) {
+        this.isStoredAsBatches = isStoredAsBatches;
+    }
+
+    public boolean isStoredAsBatches() {
+        return isStoredAsBatches;
+    }
+
+    /// Whether the size of the state allows to deliver records for the first time.
+    boolean mayBegin() {
+        return runs.size() < MAX_RUNS;
+    }
+
+    /// Whether the size of the state allows a later end offset.
+    public boolean mayExtend() {
+        var finished = runs.finished();
+        return mayBegin()
+                && finished.maxBytes() < MAX_FINISHED_BYTES
+                && !(isStoredAsBatches && finished.ranges().size() >= MAX_FINISHED_RANGES);
+    }
+
+    /// How many more records members may get.
+    public long freeLocks(DeliveryLimits limits) {
+        return limits.maxRecordLocks() - runs.acquiredCount();
     }
 
     /// The first offset from which records can be delivered; [#NONE] if the limits do not allow more. There need
     /// not be a record yet.
     public long nextOffset(DeliveryLimits limits, long nowMs) {
-        for (int index = 0; index < runs.size(); index++) {
-            var run = runs.get(index);
-            if (run.status().isAvailableAt(nowMs)) return run.first();
-        }
-        return freeLocks(limits) > 0 ? runs.end() : NONE;
+        endPauses(nowMs);
+        if (freeLocks(limits) <= 0) return NONE;
+        long firstNew = runs.firstNew();
+        boolean hasNew = firstNew < endOffset() ? mayBegin() : mayExtend();
+        var retry = findRetry(0);
+        if (retry == null) return hasNew ? firstNew : NONE;
+        return hasNew ? Math.min(firstNew, retry.first()) : retry.first();
     }
 
-    /// How many records may be delivered for the first time.
-    long freeLocks(DeliveryLimits limits) {
-        return runs.size() >= MAX_RUNS ? 0 : limits.maxRecordLocks() - runs.unfinishedCount();
+    /// Whether any record can be delivered again now.
+    boolean hasRetries() {
+        return runs.readyCount() > 0;
     }
 
-    /// The first records between `first` and `end` that can be delivered, in the same state; null if there are
-    /// none.
+    /// The first consecutive records from `first` on that can be delivered again; null if there are none.
     @Nullable
-    RecordRun findAvailable(long first, long end, long nowMs) {
-        for (int index = runs.indexOf(first); index < runs.size(); index++) {
-            var run = runs.get(index);
-            if (run.first() >= end) return null;
-            if (run.status().isAvailableAt(nowMs))
-                return run.part(Math.max(first, run.first()), Math.min(end, run.end()));
-        }
-        long firstNew = Math.max(first, runs.end());
-        return firstNew < end ? new RecordRun(firstNew, end, DeliveryStatus.NEW, false) : null;
+    RecordRun findRetry(long first) {
+        return !hasRetries()
+                ? null
+                : runs.find(first, endOffset(), status -> status instanceof Ready(int count) && count > 0);
+    }
+
+    /// The first consecutive records between `first` and `to` that can be delivered, in the same state; null if there
+    /// are none.
+    @Nullable
+    RecordRun findAvailable(long first, long to) {
+        return runs.find(first, to, status -> status instanceof Ready);
+    }
+
+    /// The state of a record; null if it is finished.
+    @Nullable
+    DeliveryStatus statusOf(long offset) {
+        var run = runs.find(offset, offset + 1, _ -> true);
+        return run == null ? null : run.status();
     }
 
     /// Gives available records to a member.
-    void acquire(long first, long end, String member, long untilMs) {
-        extendTo(end);
-        runs.change(first, end, run -> run.movedTo(run.status().acquiredBy(member, untilMs)));
+    void acquire(long first, long to, String member, long untilMs) {
+        extendTo(to);
+        forEach(first, to, status -> status instanceof Ready, run -> {
+            var status = new Acquired(run.status().deliveryCount() + 1, member, untilMs);
+            runs.set(run.first(), run.end(), status, false);
+            noteTime(status);
+        });
+        observer.onUnavailable(first, to);
     }
 
     /// The log has no records between these offsets that could be delivered: there are none, or they are
     /// transaction markers or aborted, or the view of the group does not show them.
-    void skip(long first, long end) {
-        extendTo(end);
-        long from = Math.max(first, runs.start());
-        runs.change(from, end, run -> {
-            if (!run.status().isAvailableAt(Long.MAX_VALUE)) return run;
-            isChanged = true;
-            return run.changedTo(DeliveryStatus.NO_RECORD);
-        });
-        removeFinal();
+    public void skip(long first, long to) {
+        extendTo(to);
+        forEach(first, to, DeliveryStatus::isWaiting, run -> finish(run.first(), run.end()));
     }
 
-    /// The records up to `end` are known now, and can be delivered.
-    void extendTo(long end) {
-        if (end > runs.end()) runs.append(new RecordRun(runs.end(), end, DeliveryStatus.NEW, false));
+    /// The records up to `offset` are known now, and can be delivered.
+    void extendTo(long offset) {
+        end = Math.max(end, offset);
     }
 
     /// Applies what a member did with records. If it does not have one of them, nothing is applied.
     ///
-    /// @return `NONE`, or Kafka's error. Records before the start offset cause none, because they are final.
+    /// @return `NONE`, or Kafka's error. Records before the start offset cause none, because they are finished.
     public Errors acknowledge(
             String member, List<Acknowledgement> acknowledgements, DeliveryLimits limits, long nowMs) {
-        var refusal = check(member, acknowledgements, limits);
-        if (refusal != Errors.NONE) return refusal;
-        for (var acknowledgement : acknowledgements) {
-            var offsets = acknowledgement.offsets();
-            long first = Math.max(offsets.first(), runs.start());
-            var type = acknowledgement.type();
-            if (type == AcknowledgeType.RENEW) {
-                long untilMs = nowMs + limits.lockDurationMs();
-                runs.change(
-                        first, offsets.end(), run -> run.movedTo(run.status().renewed(untilMs)));
-            } else {
-                runs.change(first, offsets.end(), run -> run.changedTo(after(run, type, limits, nowMs)));
-                isChanged = true;
-            }
-        }
-        removeFinal();
-        return Errors.NONE;
+        return acknowledge(member, acknowledgements, limits, nowMs, false);
     }
 
-    private Errors check(String member, List<Acknowledgement> acknowledgements, DeliveryLimits limits) {
+    /// The same for the holder of a lease, who repeats a request that got no response. So finished records cause an
+    /// error only if they are renewed.
+    public Errors acknowledgeLease(
+            String lease, List<Acknowledgement> acknowledgements, DeliveryLimits limits, long nowMs) {
+        return acknowledge(lease, acknowledgements, limits, nowMs, true);
+    }
+
+    private Errors acknowledge(
+            String member, List<Acknowledgement> all, DeliveryLimits limits, long nowMs, boolean isLease) {
         long previousEnd = 0;
-        for (var acknowledgement : acknowledgements) {
+        for (var acknowledgement : all) {
             var offsets = acknowledgement.offsets();
-            if (offsets.end() <= runs.start()) continue;
-            if (offsets.end() > runs.end()) return Errors.INVALID_REQUEST;
-            if (offsets.first() < previousEnd) return Errors.INVALID_RECORD_STATE;
-            if (acknowledgement.type() == AcknowledgeType.RENEW && !limits.mayRenew())
+            if (offsets.end() <= runs.start() && !isLease) continue;
+            // the next leader knows nothing of the records that were leased last
+            if (offsets.end() > endOffset()) return isLease ? Errors.INVALID_RECORD_STATE : Errors.INVALID_REQUEST;
+            if (offsets.first() < previousEnd || !mayAcknowledge(member, acknowledgement, limits, isLease))
                 return Errors.INVALID_RECORD_STATE;
-            if (!hasAll(member, offsets)) return Errors.INVALID_RECORD_STATE;
             previousEnd = offsets.end();
         }
+        for (var each : all)
+            forEach(
+                    each.offsets().first(),
+                    each.offsets().end(),
+                    _ -> true,
+                    run -> apply(each.type(), run, member, limits, nowMs));
         return Errors.NONE;
     }
 
-    private boolean hasAll(String member, OffsetRange offsets) {
-        for (int index = runs.indexOf(offsets.first()); index < runs.size(); index++) {
-            var run = runs.get(index);
-            if (run.first() >= offsets.end()) break;
-            if (!run.status().isHeldBy(member)) return false;
+    private boolean mayAcknowledge(
+            String member, Acknowledgement acknowledgement, DeliveryLimits limits, boolean isLease) {
+        var offsets = acknowledgement.offsets();
+        boolean isRenewal = acknowledgement.type() == AcknowledgeType.RENEW;
+        if (isRenewal && (!limits.mayRenew() || (isLease && offsets.first() < runs.start()))) return false;
+        if ((isRenewal || !isLease) && runs.finished().nextPresent(offsets.first()) < offsets.end()) return false;
+        boolean mayBeDead = isLease && !isRenewal;
+        return runs.find(
+                        offsets.first(),
+                        offsets.end(),
+                        status -> !status.isHeldBy(member) && !(mayBeDead && status instanceof Dead))
+                == null;
+    }
+
+    private void apply(AcknowledgeType type, RecordRun run, String member, DeliveryLimits limits, long nowMs) {
+        if (run.status() instanceof Dead) return;
+        switch (type) {
+            case ACCEPT, GAP -> finish(run.first(), run.end());
+            case REJECT -> kill(run, DeadReason.REJECTED, limits);
+            case RELEASE -> release(run, limits.backoff(), limits, nowMs);
+            case RENEW -> {
+                var renewed = new Acquired(run.status().deliveryCount(), member, nowMs + limits.lockDurationMs());
+                runs.set(run.first(), run.end(), renewed, false);
+                noteTime(renewed);
+            }
         }
-        return true;
     }
 
-    private DeliveryStatus after(RecordRun run, AcknowledgeType type, DeliveryLimits limits, long nowMs) {
-        var status = run.status();
-        return switch (type) {
-            case ACCEPT -> status.acknowledged();
-            case GAP -> status.archived();
-            case REJECT -> dead(run, DeadReason.REJECTED, limits);
-            case RELEASE -> released(run, limits.backoff().readyMs(status.deliveryCount(), nowMs), limits);
-            case RENEW -> throw new IllegalArgumentException("a renewal does not change the state");
-        };
-    }
-
-    /// A delivery without success: the last one archives the record.
-    ///
-    /// @param fromMs when it can be delivered again
-    private DeliveryStatus released(RecordRun run, long fromMs, DeliveryLimits limits) {
+    /// A delivery without success: after the last delivery the records are dead.
+    private void release(RecordRun run, RetryBackoff backoff, DeliveryLimits limits, long nowMs) {
         int deliveries = run.status().deliveryCount();
-        return deliveries >= limits.maxDeliveries()
-                ? dead(run, DeadReason.DELIVERED_TOO_OFTEN, limits)
-                : DeliveryStatus.available(deliveries, fromMs);
+        long pauseMs = backoff.pauseMs(deliveries);
+        if (deliveries >= limits.maxDeliveries()) kill(run, DeadReason.DELIVERED_TOO_OFTEN, limits);
+        else if (pauseMs == 0) change(run, new Ready(deliveries), true);
+        else if (runs.size() < MAX_RUNS_WITH_EXACT_PAUSES) change(run, new Paused(deliveries, nowMs + pauseMs), true);
+        else change(run, new Paused(deliveries, RetryBackoff.roundedEndMs(pauseMs, nowMs)), true);
     }
 
-    private DeliveryStatus dead(RecordRun run, DeadReason reason, DeliveryLimits limits) {
-        deadCount += run.count();
-        return limits.hasDeadLetters()
-                ? run.status().archiving(reason)
-                : run.status().archived();
+    private void kill(RecordRun run, DeadReason reason, DeliveryLimits limits) {
+        newDeadCount += run.count();
+        if (limits.hasDeadLetters()) change(run, new Dead(run.status().deliveryCount(), reason), true);
+        else finish(run.first(), run.end());
+    }
+
+    /// @param isUrgent whether the change has to be stored soon
+    private void change(RecordRun run, DeliveryStatus status, boolean isUrgent) {
+        runs.set(run.first(), run.end(), status, true);
+        changes.onChanged(run.first(), run.end(), isUrgent);
+        noteTime(status);
+        if (status instanceof Dead) observer.onEnded(run.first(), run.end());
+        else if (status instanceof Ready) observer.onAvailable(run.first(), run.end());
+    }
+
+    private void finish(long first, long to) {
+        runs.finish(first, to);
+        changes.onFinished(first, to);
+        observer.onEnded(first, to);
+    }
+
+    private void noteTime(DeliveryStatus status) {
+        if (status instanceof Acquired acquired) nextExpiryMs = Math.min(nextExpiryMs, acquired.untilMs());
+        if (status instanceof Paused paused) nextRetryMs = Math.min(nextRetryMs, paused.untilMs());
+    }
+
+    /// Runs `action`, which may change them, for all consecutive records in a wanted state.
+    private void forEach(long first, long to, Predicate<DeliveryStatus> isWanted, Consumer<RecordRun> action) {
+        for (var run = runs.find(first, to, isWanted); run != null; run = runs.find(run.end(), to, isWanted))
+            action.accept(run);
     }
 
     /// How many records were rejected, have expired or were delivered too often since the last call.
     public long takeDeadCount() {
-        long count = deadCount;
-        deadCount = 0;
+        long count = newDeadCount;
+        newDeadCount = 0;
         return count;
     }
 
-    /// The time to live of an available record is over.
-    void expire(long offset, DeliveryLimits limits) {
-        runs.change(offset, offset + 1, run -> run.changedTo(dead(run, DeadReason.EXPIRED, limits)));
-        isChanged = true;
+    /// The time to live of these records is over. Members keep those that they have.
+    void expire(long first, long to, DeliveryLimits limits) {
+        forEach(first, to, DeliveryStatus::isWaiting, run -> kill(run, DeadReason.EXPIRED, limits));
     }
 
     /// The first records that have to be written to the dead-letter topic, in order.
     ///
     /// @param max of ranges
     public List<DeadRecords> nextDead(int max) {
-        var dead = new ArrayList<DeadRecords>();
-        for (int index = 0; index < runs.size() && dead.size() < max; index++) {
-            var run = runs.get(index);
-            var status = run.status();
-            if (status.state() != DeliveryState.ARCHIVING) continue;
-            var reason = status.reason() == null ? DeadReason.UNKNOWN : status.reason();
-            dead.add(new DeadRecords(new OffsetRange(run.first(), run.end()), status.deliveryCount(), reason));
+        var found = new ArrayList<DeadRecords>();
+        for (long offset = 0, left = runs.deadCount(); left > 0 && found.size() < max; ) {
+            var run = runs.find(offset, endOffset(), status -> status instanceof Dead);
+            if (run == null || !(run.status() instanceof Dead(int deliveries, var reason))) break;
+            found.add(new DeadRecords(run.offsets(), deliveries, reason));
+            offset = run.end();
+            left -= run.count();
         }
-        return List.copyOf(dead);
+        return List.copyOf(found);
     }
 
     /// Records are in the dead-letter topic now.
     public void archiveDead(OffsetRange offsets) {
-        long first = Math.max(offsets.first(), runs.start());
-        runs.change(
-                first,
+        forEach(
+                offsets.first(),
                 offsets.end(),
-                run -> run.status().state() == DeliveryState.ARCHIVING
-                        ? run.changedTo(run.status().archived())
-                        : run);
-        onChanged();
+                status -> status instanceof Dead,
+                run -> finish(run.first(), run.end()));
     }
 
-    /// Releases the records that members have had for too long. Returns how many.
+    /// Releases the records that members have had for too long, and ends the pauses that are over. Returns how many
+    /// records were released.
     public long expireLocks(DeliveryLimits limits, long nowMs) {
-        return releaseIf(
-                status -> status.timeMs() <= nowMs,
-                status -> limits.backoff().readyMs(status.deliveryCount(), nowMs),
-                limits);
+        long before = runs.acquiredCount();
+        if (nextExpiryMs <= nowMs) {
+            nextExpiryMs = Long.MAX_VALUE;
+            for (var run : List.copyOf(runs.all())) {
+                if (!(run.status() instanceof Acquired acquired)) continue;
+                if (acquired.untilMs() <= nowMs) release(run, limits.backoff(), limits, nowMs);
+                else noteTime(acquired);
+            }
+        }
+        endPauses(nowMs);
+        return before - runs.acquiredCount();
+    }
+
+    /// Makes the records available whose pause is over.
+    void endPauses(long nowMs) {
+        if (nextRetryMs > nowMs) return;
+        nextRetryMs = Long.MAX_VALUE;
+        for (var run : List.copyOf(runs.all())) {
+            if (!(run.status() instanceof Paused(int deliveries, long untilMs))) continue;
+            if (untilMs <= nowMs) change(run, new Ready(deliveries), false);
+            else noteTime(run.status());
+        }
+    }
+
+    /// No lock expires and no pause ends before this time; `Long.MAX_VALUE` if nothing changes by time.
+    public long nextTimeMs() {
+        return Math.min(nextExpiryMs, nextRetryMs);
     }
 
     /// Whether a member has any record.
     public boolean hasAny(String member) {
-        for (int index = 0; index < runs.size(); index++)
-            if (runs.get(index).status().isHeldBy(member)) return true;
-        return false;
+        return runs.acquiredCount() > 0
+                && runs.all().stream().anyMatch(run -> run.status().isHeldBy(member));
     }
 
-    /// Releases everything that a member has. Others can get it at once, because the member has perhaps not begun
-    /// to process it.
-    public void release(String member, DeliveryLimits limits) {
-        releaseIf(status -> status.isHeldBy(member), _ -> 0, limits);
-    }
-
-    /// @param fromMs when a released record can be delivered again
-    /// @return the number of records
-    private long releaseIf(
-            Predicate<DeliveryStatus> condition, ToLongFunction<DeliveryStatus> fromMs, DeliveryLimits limits) {
-        long[] count = {0};
-        runs.changeAll(run -> {
-            var status = run.status();
-            if (!status.isAcquired() || !condition.test(status)) return run;
-            isChanged = true;
-            count[0] += run.count();
-            return run.changedTo(released(run, fromMs.applyAsLong(status), limits));
-        });
-        removeFinal();
-        return count[0];
+    /// Releases everything that a member has.
+    ///
+    /// @param hasClosed whether the member has ended its session, and not failed. Then there is no pause after a
+    ///                  first delivery, because its client fetches records before the application asks for them
+    public void release(String member, boolean hasClosed, DeliveryLimits limits, long nowMs) {
+        for (var run : List.copyOf(runs.all())) {
+            if (!run.status().isHeldBy(member)) continue;
+            boolean isInnocent = hasClosed && run.status().deliveryCount() == 1;
+            release(run, isInnocent ? RetryBackoff.NONE : limits.backoff(), limits, nowMs);
+        }
     }
 
     /// The records before `offset` are deleted.
     public void advanceStart(long offset) {
-        if (offset <= runs.start()) return;
-        runs.removeBefore(offset);
-        onChanged();
+        if (offset > runs.start()) finish(runs.start(), offset);
     }
 
-    /// When the next lock expires, or the next record can be delivered again; `Long.MAX_VALUE` if nothing changes
-    /// by time.
-    public long nextTimeMs(long nowMs) {
-        long next = Long.MAX_VALUE;
-        for (int index = 0; index < runs.size(); index++) {
-            var status = runs.get(index).status();
-            if (status.isAcquired() || (status.state() == DeliveryState.AVAILABLE && status.timeMs() > nowMs))
-                next = Math.min(next, status.timeMs());
-        }
-        return next;
-    }
-
-    /// The states of the records.
-    RecordRuns runs() {
-        return runs;
-    }
-
-    private void onChanged() {
-        isChanged = true;
-        removeFinal();
-    }
-
-    void removeFinal() {
-        if (runs.removeFinal()) isChanged = true;
+    /// Replaces the observer.
+    public void setObserver(RecordObserver observer) {
+        this.observer = observer;
     }
 
     /// Whether there is something to store.
     public boolean hasChanges() {
-        return isChanged;
+        return changes.isDue();
     }
 
     /// Returns what has changed since the last call.
-    public ChangedState takeChanges() {
-        var batches = new ArrayList<StateBatch>();
-        long complete = 0;
-        for (int index = 0; index < runs.size(); index++) {
-            var run = runs.get(index);
-            if (run.status().isFinal()) complete += run.count();
-            if (run.isChanged()) batches.add(run.toStateBatch());
-        }
-        runs.changeAll(RecordRun::stored);
-        isChanged = false;
-        return new ChangedState(runs.start(), (int) Math.min(Integer.MAX_VALUE, complete), batches);
+    public ChangedState takeChanges(Moment now) {
+        observer.onChangesTaken();
+        return changes.take(now);
+    }
+
+    /// All changes that were taken are stored.
+    public void onChangesStored() {
+        observer.onChangesStored();
     }
 
     /// What was taken has not been stored: the next [#takeChanges] returns the whole state.
     public void markAllChanged() {
-        runs.changeAll(run -> new RecordRun(run.first(), run.end(), run.status(), true));
-        isChanged = true;
+        changes.onAllChanged();
     }
 }

@@ -1,56 +1,23 @@
 package io.millrace.coordinator.delivery;
 
-import io.millrace.coordinator.sharestate.DeliveryState;
-import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
-import org.jspecify.annotations.Nullable;
 
-/// Consecutive records in the same state, so that a thousand records cost as much as one.
+/// Records in the same state, so that a thousand records cost as much as one. Finished records may lie between them.
 ///
-/// @param first     the first offset
-/// @param end       one past the last offset
+/// @param first     no record of the run is before it
+/// @param end       no record of the run is at or after it
+/// @param count     the number of its records
 /// @param isChanged whether the stored state is older
-record RecordRun(long first, long end, DeliveryStatus status, boolean isChanged) {
-
-    long count() {
-        return end - first;
+record RecordRun(long first, long end, long count, DeliveryStatus status, boolean isChanged) {
+    OffsetRange offsets() {
+        return new OffsetRange(first, end);
     }
 
-    /// How many of the records are not in a final state.
-    long unfinishedCount() {
-        return status.isFinal() ? 0 : count();
+    RecordRun part(long partFirst, long partEnd, long partCount) {
+        return new RecordRun(partFirst, partEnd, partCount, status, isChanged);
     }
 
-    RecordRun part(long partFirst, long partEnd) {
-        return new RecordRun(partFirst, partEnd, status, isChanged);
-    }
-
-    /// The records in another state, which has to be stored.
-    RecordRun changedTo(DeliveryStatus newStatus) {
-        return new RecordRun(first, end, newStatus, true);
-    }
-
-    /// The records in another state, of which nothing has to be stored.
-    RecordRun movedTo(DeliveryStatus newStatus) {
-        return new RecordRun(first, end, newStatus, isChanged);
-    }
-
-    RecordRun stored() {
-        return isChanged ? new RecordRun(first, end, status, false) : this;
-    }
-
-    /// Both runs as one; null if their states differ.
-    @Nullable
-    RecordRun joinedWith(RecordRun next) {
-        return status.equals(next.status) ? new RecordRun(first, next.end, status, isChanged || next.isChanged) : null;
-    }
-
-    /// The form in which the state is stored. Who has a record is not: after a failure it is available again, as often
-    /// delivered as before.
-    StateBatch toStateBatch() {
-        var offsets = new OffsetRange(first, end);
-        return status.isAcquired()
-                ? new StateBatch(offsets, DeliveryState.AVAILABLE, status.deliveryCount() - 1)
-                : new StateBatch(offsets, status.state(), status.deliveryCount());
+    RecordRun withChanged(boolean isNowChanged) {
+        return new RecordRun(first, end, count, status, isNowChanged);
     }
 }

@@ -1,35 +1,51 @@
 package io.millrace.coordinator.delivery;
 
-import java.util.ArrayList;
-import java.util.function.UnaryOperator;
+import io.millrace.coordinator.delivery.DeliveryStatus.Acquired;
+import io.millrace.coordinator.delivery.DeliveryStatus.Dead;
+import io.millrace.coordinator.delivery.DeliveryStatus.Paused;
+import io.millrace.coordinator.delivery.DeliveryStatus.Ready;
+import io.millrace.coordinator.sharestate.OffsetSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/// The states of consecutive records, as [RecordRun]s.
+/// The states of the records from [#start] on, in two layers. Finished records are in an [OffsetSet], so it does not
+/// matter how scattered they are. The others are in [RecordRun]s, unless they are [new][DeliveryStatus#NEW].
 ///
-/// What holds after every method: the runs are in order and without gaps, from [#start] to [#end]. Neighbours have
-/// different states.
+/// What holds after every method: the record at [#start] is not finished. Runs do not overlap, and have at least one
+/// record each. Neighbours with only finished records between them have different states, unless a member has them.
 final class RecordRuns {
+    /// By their first offset.
+    private final TreeMap<Long, RecordRun> runs = new TreeMap<>();
 
-    private final ArrayList<RecordRun> runs = new ArrayList<>();
+    private OffsetSet finished = OffsetSet.EMPTY;
     private long start;
-    private long unfinishedCount;
 
-    RecordRuns(long start) {
-        this.start = start;
+    /// No record before it is new.
+    private long firstNew;
+
+    private long readyCount;
+    private long acquiredCount;
+    private long pausedCount;
+    private long deadCount;
+
+    /// @param finished may have offsets before `start`
+    RecordRuns(long start, OffsetSet finished) {
+        this.finished = finished;
+        advanceStart(start);
     }
 
-    /// The first offset.
+    /// Every record before it is finished or deleted.
     long start() {
         return start;
     }
 
-    /// One past the last offset.
-    long end() {
-        return runs.isEmpty() ? start : runs.getLast().end();
-    }
-
-    /// How many records are not in a final state.
-    long unfinishedCount() {
-        return unfinishedCount;
+    /// From [#start] on.
+    OffsetSet finished() {
+        return finished;
     }
 
     /// The number of runs.
@@ -37,89 +53,162 @@ final class RecordRuns {
         return runs.size();
     }
 
-    RecordRun get(int index) {
-        return runs.get(index);
+    /// The records that were delivered before, and can be delivered again now.
+    long readyCount() {
+        return readyCount;
     }
 
-    /// The index of the run that holds `offset`; [#size] if the offset is [#end] or later.
-    int indexOf(long offset) {
-        int low = 0;
-        int high = runs.size();
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (runs.get(middle).end() > offset) high = middle;
-            else low = middle + 1;
+    long acquiredCount() {
+        return acquiredCount;
+    }
+
+    long pausedCount() {
+        return pausedCount;
+    }
+
+    long deadCount() {
+        return deadCount;
+    }
+
+    /// All runs, in order. Not valid after a change.
+    Collection<RecordRun> all() {
+        return runs.values();
+    }
+
+    /// The runs that overlap these offsets, in order. Not valid after a change.
+    Collection<RecordRun> overlapping(long first, long end) {
+        if (first >= end) return List.of();
+        var run = runAt(first);
+        return runs.subMap(run == null ? first : run.first(), end).values();
+    }
+
+    /// The first record that was never delivered. It need not exist yet.
+    long firstNew() {
+        firstNew = nextUnfinished(firstNew);
+        for (var run = runAt(firstNew); run != null; run = runAt(firstNew)) firstNew = nextUnfinished(run.end());
+        return firstNew;
+    }
+
+    /// The first offset from `offset` on that is not finished.
+    long nextUnfinished(long offset) {
+        return finished.nextAbsent(Math.max(start, offset));
+    }
+
+    /// The first consecutive records from `first` to `end` that are in the same state, if `isWanted` accepts that;
+    /// null if there are none.
+    @Nullable
+    RecordRun find(long first, long end, Predicate<DeliveryStatus> isWanted) {
+        for (long offset = nextUnfinished(first); offset < end; ) {
+            var run = runAt(offset);
+            var status = run == null ? DeliveryStatus.NEW : run.status();
+            long statusEnd = run == null ? Objects.requireNonNullElse(runs.higherKey(offset), end) : run.end();
+            if (isWanted.test(status)) {
+                long foundEnd = Math.min(Math.min(end, statusEnd), finished.nextPresent(offset));
+                return new RecordRun(offset, foundEnd, foundEnd - offset, status, false);
+            }
+            offset = nextUnfinished(statusEnd);
         }
-        return low;
+        return null;
     }
 
-    /// Adds a run that begins at [#end].
-    void append(RecordRun run) {
-        if (run.first() != end()) throw new IllegalArgumentException(run + " does not begin at offset " + end());
+    private @Nullable RecordRun runAt(long offset) {
+        var entry = runs.floorEntry(offset);
+        return entry == null || entry.getValue().end() <= offset ? null : entry.getValue();
+    }
+
+    /// Gives the unfinished records from `first` to `end` another state.
+    ///
+    /// @param first     not before [#start]
+    /// @param isChanged whether that has to be stored; what had to be stored before still has to
+    void set(long first, long end, DeliveryStatus status, boolean isChanged) {
+        boolean wasChanged = remove(first, end);
+        put(new RecordRun(first, end, countUnfinished(first, end), status, isChanged || wasChanged));
+        joinAround(first);
+        joinAround(end);
+    }
+
+    /// The records from `first` to `end` are finished or deleted.
+    void finish(long first, long end) {
+        if (end <= start) return;
+        remove(first, end);
+        if (first <= start) {
+            advanceStart(end);
+        } else {
+            finished = finished.with(first, end);
+            joinAround(end);
+        }
+    }
+
+    private void advanceStart(long offset) {
+        start = finished.nextAbsent(offset);
+        remove(0, start);
+        finished = finished.from(start);
+    }
+
+    /// Says whether the runs that overlap these offsets have to be stored.
+    void setChanged(long first, long end, boolean isChanged) {
+        for (var run : List.copyOf(overlapping(first, end)))
+            if (run.isChanged() != isChanged) runs.put(run.first(), run.withChanged(isChanged));
+    }
+
+    /// Takes these offsets out of their runs. Returns whether one of the runs was changed.
+    private boolean remove(long first, long end) {
+        boolean wasChanged = false;
+        for (var run = firstOverlapping(first, end); run != null; run = firstOverlapping(first, end)) {
+            drop(run);
+            wasChanged |= run.isChanged();
+            long before = countUnfinished(run.first(), first);
+            if (run.first() < first) put(run.part(run.first(), first, before));
+            if (end < run.end()) put(run.part(end, run.end(), run.count() - countUnfinished(run.first(), end)));
+        }
+        return wasChanged;
+    }
+
+    private @Nullable RecordRun firstOverlapping(long first, long end) {
+        var run = runAt(first);
+        if (run != null) return first < end ? run : null;
+        var next = runs.higherEntry(first);
+        return next != null && next.getKey() < end ? next.getValue() : null;
+    }
+
+    private long countUnfinished(long first, long end) {
+        return first >= end ? 0 : end - first - finished.count(first, end);
+    }
+
+    /// Joins the last run that begins before `offset` with the next run, if possible.
+    private void joinAround(long offset) {
+        var lower = runs.lowerEntry(offset);
+        var higher = lower == null ? null : runs.ceilingEntry(offset);
+        if (lower == null || higher == null) return;
+        var before = lower.getValue();
+        var after = higher.getValue();
+        if (!before.status().equals(after.status())) return;
+        // an acknowledgement must be able to tell whether a member has a record
+        long reach = before.status() instanceof Acquired ? before.end() : finished.nextAbsent(before.end());
+        if (reach < after.first()) return;
+        drop(before);
+        drop(after);
+        boolean isChanged = before.isChanged() || after.isChanged();
+        put(new RecordRun(before.first(), after.end(), before.count() + after.count(), before.status(), isChanged));
+    }
+
+    private void put(RecordRun run) {
         if (run.count() == 0) return;
-        runs.add(run);
-        unfinishedCount += run.unfinishedCount();
-        merge(Math.max(0, runs.size() - 2), runs.size());
+        runs.put(run.first(), run);
+        count(run.status(), run.count());
     }
 
-    /// Applies `change` to the records from `first` to `end`, which must lie within the runs.
-    void change(long first, long end, UnaryOperator<RecordRun> change) {
-        if (first >= end) return;
-        int from = split(first);
-        int to = split(end);
-        for (int index = from; index < to; index++) set(index, change.apply(runs.get(index)));
-        merge(Math.max(0, from - 1), Math.min(runs.size(), to + 1));
+    private void drop(RecordRun run) {
+        runs.remove(run.first());
+        count(run.status(), -run.count());
     }
 
-    /// Applies `change` to all records.
-    void changeAll(UnaryOperator<RecordRun> change) {
-        for (int index = 0; index < runs.size(); index++) set(index, change.apply(runs.get(index)));
-        merge(0, runs.size());
-    }
-
-    private void set(int index, RecordRun run) {
-        unfinishedCount += run.unfinishedCount() - runs.get(index).unfinishedCount();
-        runs.set(index, run);
-    }
-
-    /// Removes the records before `offset`.
-    void removeBefore(long offset) {
-        if (offset <= start) return;
-        int removed = offset >= end() ? runs.size() : split(offset);
-        for (int index = 0; index < removed; index++)
-            unfinishedCount -= runs.get(index).unfinishedCount();
-        runs.subList(0, removed).clear();
-        start = offset;
-    }
-
-    /// Removes final records from the start. Returns whether there were any.
-    boolean removeFinal() {
-        int removed = 0;
-        while (removed < runs.size() && runs.get(removed).status().isFinal()) removed++;
-        if (removed == 0) return false;
-        start = runs.get(removed - 1).end();
-        runs.subList(0, removed).clear();
-        return true;
-    }
-
-    /// Makes a run begin at `offset`. Returns its index.
-    private int split(long offset) {
-        int index = indexOf(offset);
-        if (index == runs.size() || runs.get(index).first() == offset) return index;
-        var run = runs.get(index);
-        runs.set(index, run.part(run.first(), offset));
-        runs.add(index + 1, run.part(offset, run.end()));
-        return index + 1;
-    }
-
-    /// Joins neighbours in the same state among the runs from `from` to `to`.
-    private void merge(int from, int to) {
-        int kept = from;
-        for (int index = from + 1; index < to; index++) {
-            var joined = runs.get(kept).joinedWith(runs.get(index));
-            if (joined == null) runs.set(++kept, runs.get(index));
-            else runs.set(kept, joined);
+    private void count(DeliveryStatus status, long change) {
+        switch (status) {
+            case Ready _ -> readyCount += change;
+            case Acquired _ -> acquiredCount += change;
+            case Paused _ -> pausedCount += change;
+            case Dead _ -> deadCount += change;
         }
-        if (kept + 1 < to) runs.subList(kept + 1, to).clear();
     }
 }

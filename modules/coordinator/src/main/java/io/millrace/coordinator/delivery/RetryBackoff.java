@@ -10,8 +10,25 @@ public record RetryBackoff(long firstMs, long maxMs) {
 
     private static final int MAX_DOUBLINGS = 30;
 
-    /// When a record can be delivered again whose delivery failed at `nowMs`; 0 for at once.
-    long readyMs(int deliveries, long nowMs) {
-        return firstMs == 0 ? 0 : nowMs + Math.min(maxMs, firstMs << Math.clamp(deliveries - 1L, 0, MAX_DOUBLINGS));
+    /// A century. Longer times would overflow.
+    private static final long LONGEST_MS = 100L * 365 * 24 * 3_600_000;
+
+    public RetryBackoff {
+        maxMs = Math.min(maxMs, LONGEST_MS);
+    }
+
+    /// A pause is rounded up by at most this, and by at most a quarter of its length.
+    private static final long MAX_ROUNDING_MS = 500;
+
+    /// The pause after so many deliveries without success.
+    long pauseMs(int deliveries) {
+        int doublings = Math.clamp(deliveries - 1L, 0, MAX_DOUBLINGS);
+        return firstMs > maxMs >> doublings ? maxMs : firstMs << doublings;
+    }
+
+    /// A time soon after the end of a pause that begins now, which is the same for pauses that begin a moment later.
+    static long roundedEndMs(long pauseMs, long nowMs) {
+        long stepMs = Math.clamp(pauseMs / 4, 1, MAX_ROUNDING_MS);
+        return Math.ceilDiv(nowMs + pauseMs, stepMs) * stepMs;
     }
 }

@@ -36,10 +36,6 @@ public enum DeliveryState {
         return this == ACKNOWLEDGED || this == ARCHIVED;
     }
 
-    public static boolean isValid(byte number) {
-        return number >= 0 && number < values().length;
-    }
-
     /// @throws IllegalArgumentException if there is no such state
     public static DeliveryState of(byte number) {
         for (var state : values()) if (state.number == number) return state;

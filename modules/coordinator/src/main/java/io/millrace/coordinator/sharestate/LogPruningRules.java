@@ -80,7 +80,7 @@ final class LogPruningRules {
             var partition = partitions.get(next++);
             var stored = states.get(partition);
             if (stored == null || stored.snapshotAt() >= pruning.recordCount()) continue;
-            batches += stored.state().batches().size();
+            batches += stored.state().size();
             snapshots.add(
                     new Snapshot(partition, stored.snapshotEpoch() + 1, stored.state(), stored.createdMs(), nowMs));
         }

@@ -44,8 +44,21 @@ public sealed interface ShareCommand {
             int leaderEpoch,
             long startOffset,
             int completeCount,
-            List<StateBatch> batches)
-            implements Request {}
+            List<StateBatch> batches,
+            Progress progress)
+            implements Request {
+        /// With Kafka's fields only.
+        public Write(
+                long token,
+                SharePartition partition,
+                int epoch,
+                int leaderEpoch,
+                long startOffset,
+                int completeCount,
+                List<StateBatch> batches) {
+            this(token, partition, epoch, leaderEpoch, startOffset, completeCount, batches, Progress.NONE);
+        }
+    }
 
     /// Deletes the state, if there is one. Answered by [ShareResponse.Done].
     record Delete(long token, SharePartition partition) implements Request {}

@@ -33,8 +33,20 @@ public sealed interface ShareRecord {
             int leaderEpoch,
             long startOffset,
             int completeCount,
-            List<StateBatch> batches)
-            implements ShareRecord {}
+            List<StateBatch> batches,
+            Progress progress)
+            implements ShareRecord {
+        /// With Kafka's fields only.
+        public Update(
+                SharePartition partition,
+                int snapshotEpoch,
+                int leaderEpoch,
+                long startOffset,
+                int completeCount,
+                List<StateBatch> batches) {
+            this(partition, snapshotEpoch, leaderEpoch, startOffset, completeCount, batches, Progress.NONE);
+        }
+    }
 
     /// The state was deleted.
     record Deleted(SharePartition partition) implements ShareRecord {}

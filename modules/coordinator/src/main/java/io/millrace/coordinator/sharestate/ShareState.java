@@ -10,14 +10,22 @@ import java.util.List;
 /// @param startOffset   every record before it is in a final state; [#UNKNOWN_OFFSET] before the first delivery
 /// @param completeCount the records from `startOffset` on that are in a final state
 /// @param batches       from `startOffset` on, in order, without overlap; records in between and after them were
-///                      never delivered
-public record ShareState(int epoch, int leaderEpoch, long startOffset, int completeCount, List<StateBatch> batches) {
+///                      never delivered, or are finished
+public record ShareState(
+        int epoch, int leaderEpoch, long startOffset, int completeCount, List<StateBatch> batches, Progress progress) {
+    /// About the heap of a [StateBatch].
+    private static final int BATCH_BYTES = 100;
 
     /// The start offset is chosen by `share.auto.offset.reset` at the first delivery.
     public static final long UNKNOWN_OFFSET = -1;
 
     /// Stands for a number of complete records that a writer does not know.
     public static final int UNKNOWN_COUNT = -1;
+
+    /// With Kafka's fields only.
+    public ShareState(int epoch, int leaderEpoch, long startOffset, int completeCount, List<StateBatch> batches) {
+        this(epoch, leaderEpoch, startOffset, completeCount, batches, Progress.NONE);
+    }
 
     /// The state before the first delivery.
     public static ShareState initial(int epoch, int leaderEpoch, long startOffset) {
@@ -32,14 +40,34 @@ public record ShareState(int epoch, int leaderEpoch, long startOffset, int compl
     /// @param newStart [#UNKNOWN_OFFSET] keeps the start offset
     /// @param newCount [#UNKNOWN_COUNT] keeps the number of complete records
     /// @param changes  in any order; later ones replace earlier ones
-    ShareState after(int newLeaderEpoch, long newStart, int newCount, List<StateBatch> changes) {
+    public ShareState after(int newLeaderEpoch, long newStart, int newCount, List<StateBatch> changes, Progress added) {
         long start = Math.max(startOffset, newStart);
         int count = newCount == UNKNOWN_COUNT ? completeCount : newCount;
+        var finished = progress.finished().with(added.finished()).from(start);
         return new ShareState(
                 epoch,
                 Math.max(leaderEpoch, newLeaderEpoch),
                 start,
                 count,
-                StateBatches.from(start, StateBatches.merge(batches, changes)));
+                StateBatches.without(finished, StateBatches.from(start, StateBatches.merge(batches, changes))),
+                new Progress(finished, added.skippedEnd()));
+    }
+
+    /// One past the last offset of which something is stored.
+    public long endOffset() {
+        long batchesEnd =
+                batches.isEmpty() ? startOffset : batches.getLast().offsets().end();
+        return progress.finished().isEmpty()
+                ? batchesEnd
+                : Math.max(batchesEnd, progress.finished().end());
+    }
+
+    /// The memory of the state, in batches.
+    int size() {
+        return size(batches, progress);
+    }
+
+    static int size(List<StateBatch> batches, Progress progress) {
+        return batches.size() + progress.finished().maxBytes() / BATCH_BYTES;
     }
 }

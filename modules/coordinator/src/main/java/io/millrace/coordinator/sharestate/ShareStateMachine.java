@@ -118,16 +118,16 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
         if (stored == null || read.leaderEpoch() < 0) return refuse(read.token(), Errors.INVALID_REQUEST);
         var state = stored.state();
         if (read.leaderEpoch() < state.leaderEpoch()) return refuse(read.token(), Errors.FENCED_LEADER_EPOCH);
-        var after = state.after(read.leaderEpoch(), ShareState.UNKNOWN_OFFSET, ShareState.UNKNOWN_COUNT, List.of());
-        if (after.leaderEpoch() == state.leaderEpoch()) return reply(read.token(), new Found(state));
+        if (read.leaderEpoch() == state.leaderEpoch()) return reply(read.token(), new Found(state));
         var update = new Update(
                 read.partition(),
                 stored.snapshotEpoch(),
                 read.leaderEpoch(),
                 ShareState.UNKNOWN_OFFSET,
                 ShareState.UNKNOWN_COUNT,
-                List.of());
-        return changeTo(snapshotIfDue(stored, update, nowMs), read.token(), new Found(after));
+                List.of(),
+                state.progress().withoutFinished());
+        return changeTo(snapshotIfDue(stored, update, nowMs), read.token(), new Found(after(state, update)));
     }
 
     private Decision<ShareCommand, ShareRecord, ShareResponse> write(Write write, long nowMs) {
@@ -143,7 +143,8 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
                 write.leaderEpoch(),
                 write.startOffset(),
                 write.completeCount(),
-                write.batches());
+                write.batches(),
+                write.progress());
         if (exceedsMemory(stored.state(), update)) return refuse(write.token(), Errors.COORDINATOR_NOT_AVAILABLE);
         return changeTo(snapshotIfDue(stored, update, nowMs), write.token(), new Done());
     }
@@ -151,13 +152,18 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     /// Changes that need no more memory are always possible: groups must be able to make progress. Each change
     /// adds at most two batches, which mostly makes it unnecessary to merge the batches here.
     private boolean exceedsMemory(ShareState current, Update update) {
-        if (batchCount + 2L * update.batches().size() <= config.maxBatches()) return false;
-        int added = after(current, update).batches().size() - current.batches().size();
+        if (batchCount + 2L * ShareState.size(update.batches(), update.progress()) <= config.maxBatches()) return false;
+        int added = after(current, update).size() - current.size();
         return added > 0 && batchCount + added > config.maxBatches();
     }
 
     private static ShareState after(ShareState current, Update update) {
-        return current.after(update.leaderEpoch(), update.startOffset(), update.completeCount(), update.batches());
+        return current.after(
+                update.leaderEpoch(),
+                update.startOffset(),
+                update.completeCount(),
+                update.batches(),
+                update.progress());
     }
 
     /// The record that makes this change: the update, or a snapshot of the state after it.
@@ -195,7 +201,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
                 recordCount++;
                 var removed = states.remove(partition);
                 if (removed == null) return;
-                batchCount -= removed.state().batches().size();
+                batchCount -= removed.state().size();
                 deletedEpoch = Math.max(deletedEpoch, removed.state().epoch());
             }
             case Pruned(long count) -> prunedCount = count;
@@ -204,8 +210,8 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
 
     private void replace(SharePartition partition, StoredState after) {
         var before = states.put(partition, after);
-        batchCount += after.state().batches().size();
-        if (before != null) batchCount -= before.state().batches().size();
+        batchCount += after.state().size();
+        if (before != null) batchCount -= before.state().size();
     }
 
     /// The number of states.

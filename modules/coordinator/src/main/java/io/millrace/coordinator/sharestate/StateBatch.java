@@ -5,4 +5,19 @@ import io.millrace.model.OffsetRange;
 /// Consecutive records in the same state.
 ///
 /// @param deliveryCount how often they were delivered
-public record StateBatch(OffsetRange offsets, DeliveryState state, int deliveryCount) {}
+/// @param pause         before available records are delivered again
+public record StateBatch(OffsetRange offsets, DeliveryState state, int deliveryCount, Pause pause) {
+    /// Without a pause.
+    public StateBatch(OffsetRange offsets, DeliveryState state, int deliveryCount) {
+        this(offsets, state, deliveryCount, Pause.NONE);
+    }
+
+    /// Other records in the same state.
+    StateBatch at(long first, long end) {
+        return new StateBatch(new OffsetRange(first, end), state, deliveryCount, pause);
+    }
+
+    boolean hasSameState(StateBatch other) {
+        return state == other.state && deliveryCount == other.deliveryCount && pause.equals(other.pause);
+    }
+}

@@ -28,7 +28,23 @@ public final class StateBatches {
             long end = batch.offsets().end();
             if (end <= start) continue;
             long first = Math.max(start, batch.offsets().first());
-            rest.add(new StateBatch(new OffsetRange(first, end), batch.state(), batch.deliveryCount()));
+            rest.add(batch.at(first, end));
+        }
+        return List.copyOf(rest);
+    }
+
+    /// Without the batches whose records are all `finished`. Batches with only finished records between them are
+    /// joined.
+    static List<StateBatch> without(OffsetSet finished, List<StateBatch> batches) {
+        if (finished.isEmpty()) return batches;
+        var rest = new ArrayList<StateBatch>(batches.size());
+        for (var batch : batches) {
+            var offsets = batch.offsets();
+            if (finished.nextAbsent(offsets.first()) >= offsets.end()) continue;
+            boolean continuesLast = !rest.isEmpty()
+                    && rest.getLast().hasSameState(batch)
+                    && finished.nextAbsent(rest.getLast().offsets().end()) >= offsets.first();
+            rest.add(continuesLast ? batch.at(rest.removeLast().offsets().first(), offsets.end()) : batch);
         }
         return List.copyOf(rest);
     }
@@ -88,11 +104,8 @@ public final class StateBatches {
     /// Adds a part of `batch`, or extends the last batch if it ends there and has the same state.
     private static void add(List<StateBatch> result, OffsetRange offsets, StateBatch batch) {
         var last = result.isEmpty() ? null : result.getLast();
-        boolean continuesLast = last != null
-                && last.offsets().end() == offsets.first()
-                && last.state() == batch.state()
-                && last.deliveryCount() == batch.deliveryCount();
+        boolean continuesLast = last != null && last.offsets().end() == offsets.first() && last.hasSameState(batch);
         long first = continuesLast ? result.removeLast().offsets().first() : offsets.first();
-        result.add(new StateBatch(new OffsetRange(first, offsets.end()), batch.state(), batch.deliveryCount()));
+        result.add(batch.at(first, offsets.end()));
     }
 }

@@ -16,6 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SimpleAssignorTest {
 
@@ -44,28 +46,25 @@ class SimpleAssignorTest {
         return readers;
     }
 
+    /// Otherwise the records of a member that hangs would never get to another member.
     @Test
-    void partitionsAreNotSharedWhileThereAreEnough() {
+    void everyMemberHasAllPartitions() {
         var assignment = Assignor.SIMPLE.assign(group(3, 7));
-        assertEquals(7, readersOf(assignment).size());
+
         assertEquals(
-                List.of(2, 2, 3),
-                assignment.values().stream().map(PartitionSet::count).sorted().toList());
+                List.of(7, 7, 7),
+                assignment.values().stream().map(PartitionSet::count).toList());
     }
 
-    /// As in Kafka, where each partition gets ceil(members / partitions) members.
-    @Test
-    void allPartitionsAreSharedByEquallyManyMembers() {
-        for (int members = 1; members < 40; members++) {
-            for (int partitions = 1; partitions < members; partitions++) {
-                var assignment = Assignor.SIMPLE.assign(group(members, partitions));
-                int sharing = Math.ceilDiv(members, partitions);
-                var readers = readersOf(assignment);
-                assertEquals(partitions, readers.size());
-                assertEquals(Set.of(sharing), Set.copyOf(readers.values()), members + " members, " + partitions);
-                assignment.forEach((id, assigned) -> assertTrue(assigned.count() == 1 || assigned.count() == 2, id));
-            }
-        }
+    @ParameterizedTest
+    @CsvSource({"200, 100, 100", "200, 1000, 10", "7, 20000, 2"})
+    void inAVeryLargeGroupTheMembersTakeTurns(int members, int partitions, int sharing) {
+        var assignment = Assignor.SIMPLE.assign(group(members, partitions));
+
+        assertEquals(partitions, readersOf(assignment).size());
+        assertEquals(Set.of(sharing), Set.copyOf(readersOf(assignment).values()));
+        var counts = assignment.values().stream().mapToInt(PartitionSet::count).summaryStatistics();
+        assertTrue(counts.getMax() - counts.getMin() <= 1, counts.toString());
     }
 
     /// Members come and go, and topics grow. Every member has partitions, and every partition has members. With

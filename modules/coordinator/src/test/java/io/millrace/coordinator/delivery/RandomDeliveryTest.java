@@ -3,10 +3,9 @@ package io.millrace.coordinator.delivery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.coordinator.sharestate.DeliveryState;
-import io.millrace.coordinator.sharestate.StateBatch;
+import io.millrace.coordinator.sharestate.Progress;
+import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.OffsetRange;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -24,6 +23,8 @@ class RandomDeliveryTest {
 
     private static final int LOG_END = 400;
     private static final DeliveryLimits LIMITS = new DeliveryLimits(40, 4, 100, true, false, RetryBackoff.NONE);
+    private static final DeliveryOrder BY_KEY = new DeliveryOrder(true, false);
+    private static final int KEYS = 23;
     private static final List<String> MEMBERS = List.of("a", "b", "c");
 
     /// Who has a record, and until when.
@@ -34,10 +35,11 @@ class RandomDeliveryTest {
     private final Set<Long> accepted = new HashSet<>();
     private final int[] deliveries = new int[LOG_END];
 
-    /// What was stored.
-    private final TreeMap<Long, StateBatch> stored = new TreeMap<>();
+    /// What was stored, and what the model was then.
+    private ShareState stored = ShareState.initial(0, 0, 0);
 
-    private long storedStart;
+    private Set<Long> storedFinished = Set.of();
+    private int[] storedDeliveries = new int[LOG_END];
     private InFlightRecords records = new InFlightRecords(0);
 
     /// Null if records are delivered in the order of their offsets.
@@ -60,7 +62,7 @@ class RandomDeliveryTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void everyRecordIsDeliveredInTheOrderOfItsKey(long seed) {
-        ordered = new OrderedRecords(records);
+        ordered = new OrderedRecords(records, BY_KEY);
         run(seed);
     }
 
@@ -74,7 +76,7 @@ class RandomDeliveryTest {
             var member = MEMBERS.get(random.nextInt(MEMBERS.size()));
             switch (random.nextInt(20)) {
                 case 0 -> {
-                    records.release(member, LIMITS);
+                    records.release(member, random.nextBoolean(), LIMITS, nowMs);
                     locks.entrySet().removeIf(lock -> {
                         boolean isReleased = lock.getValue().member().equals(member);
                         if (isReleased) fail(lock.getKey());
@@ -109,15 +111,19 @@ class RandomDeliveryTest {
         else acquireByKey(ordered, member, 1 + random.nextInt(20), context);
     }
 
-    /// The log has three keys.
+    /// The keys take turns.
     private void acquireByKey(OrderedRecords from, String member, int maxRecords, String context) {
-        long end = Math.min(LOG_END, from.end() + from.missingCount(LIMITS));
+        long end = Math.min(LOG_END, from.end() + 50);
         var found = LongStream.range(from.end(), end)
-                .mapToObj(offset -> new RecordTraits(offset, 1 + offset % 3, 0, Long.MAX_VALUE))
+                .mapToObj(offset -> new RecordTraits(offset, 1 + offset % KEYS, 0, Long.MAX_VALUE))
                 .toList();
         if (!found.isEmpty()) from.add(found, end);
-        var selection = from.select(member, maxRecords, new DeliveryOrder(true, false), LIMITS, nowMs, 0);
+        var selection = from.select(member, maxRecords, LIMITS, new Moment(nowMs, nowMs));
         if (selection.firstOffset() != InFlightRecords.NONE) selection.add(new OffsetRange(0, LOG_END));
+        for (var part : selection.acquired())
+            for (long offset = Math.max(KEYS, part.offsets().first());
+                    offset < part.offsets().end();
+                    offset++) assertTrue(storedFinished.contains(offset - KEYS), context + ": out of order: " + offset);
         onAcquired(member, selection, context);
     }
 
@@ -168,38 +174,38 @@ class RandomDeliveryTest {
         if (type == AcknowledgeType.ACCEPT) for (long offset = first; offset < end; offset++) accepted.add(offset);
     }
 
+    /// In either form, because a cluster may be upgraded at any time.
     private void store() {
         if (!records.hasChanges()) return;
-        var changes = records.takeChanges();
-        storedStart = changes.startOffset();
-        for (var batch : changes.batches())
-            for (long offset = batch.offsets().first(); offset < batch.offsets().end(); offset++)
-                stored.put(
-                        offset,
-                        new StateBatch(new OffsetRange(offset, offset + 1), batch.state(), batch.deliveryCount()));
-        stored.headMap(storedStart).clear();
+        var changes = records.takeChanges(new Moment(nowMs, nowMs));
+        boolean isBatches = nowMs % 5 == 0;
+        stored = stored.after(
+                0,
+                changes.startOffset(),
+                changes.completeCount(),
+                isBatches ? changes.allAsBatches() : changes.batches(),
+                isBatches ? Progress.NONE : new Progress(changes.finished(), 0));
+        records.onChangesStored();
+        storedFinished = Set.copyOf(finished);
+        storedDeliveries = deliveries.clone();
+        for (long offset : locks.keySet()) storedDeliveries[(int) offset]--;
     }
 
     /// Another node leads the partition, and knows only what was stored.
     private void restart(String context) {
-        records = new InFlightRecords(storedStart, new ArrayList<>(stored.values()), LOG_END);
-        if (ordered != null) ordered = new OrderedRecords(records);
+        records = new InFlightRecords(stored, new Moment(nowMs, nowMs));
+        if (ordered != null) ordered = new OrderedRecords(records, BY_KEY);
         locks.clear();
-        finished.clear();
-        for (long offset = 0; offset < LOG_END; offset++) {
-            var state = stored.get(offset);
-            boolean isFinal =
-                    offset < storedStart || (state != null && state.state().isFinal());
-            if (isFinal) finished.add(offset);
-            deliveries[(int) offset] = state == null || isFinal ? 0 : state.deliveryCount();
-            if (state != null) assertTrue(state.state() != DeliveryState.ACQUIRED, context);
-        }
+        finished.retainAll(storedFinished);
+        System.arraycopy(storedDeliveries, 0, deliveries, 0, LOG_END);
         assertTrue(finished.containsAll(accepted), context + ": an acknowledgement was forgotten");
     }
 
     private void check(String context) {
         for (long offset = 0; offset < records.startOffset(); offset++)
             assertTrue(finished.contains(offset), context + ": skipped " + offset);
-        assertTrue(records.unfinishedCount() <= 2L * LIMITS.maxRecordLocks(), context);
+        assertEquals(locks.size(), records.acquiredCount(), context);
+        assertEquals(LOG_END - finished.size(), records.unfinishedCount(LOG_END), context);
+        assertTrue(locks.size() <= 2L * LIMITS.maxRecordLocks(), context);
     }
 }

@@ -36,5 +36,8 @@ sealed interface AcquireResult {
     /// @param retryDelayNs try again after this time; -1 if only a change can help
     record Nothing(long retryDelayNs) implements AcquireResult {}
 
+    /// The answer to a probe: there may be records.
+    record Available() implements AcquireResult {}
+
     record Refused(Errors code) implements AcquireResult {}
 }

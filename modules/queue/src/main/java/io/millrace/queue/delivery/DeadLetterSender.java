@@ -23,6 +23,7 @@ final class DeadLetterSender {
     private static final int MAX_RANGES = 1_000;
 
     private static final long FIRST_RETRY_NS = 100_000_000;
+    private static final long FAILING_RETRY_NS = 3_000_000_000L;
     private static final long MAX_RETRY_NS = 10_000_000_000L;
 
     private final SharePartition key;
@@ -68,17 +69,23 @@ final class DeadLetterSender {
     }
 
     private void onSent(List<DeadRecords> dead, Errors code) {
-        isSending = false;
         if (isClosed) return;
         if (code != Errors.NONE) {
-            shard.loop().schedule(retryNs, this::send);
+            shard.loop().schedule(retryNs, this::sendNext);
             if (retryNs < MAX_RETRY_NS && 2 * retryNs >= MAX_RETRY_NS) logFailure(code);
             retryNs = Math.min(2 * retryNs, MAX_RETRY_NS);
             return;
         }
         retryNs = FIRST_RETRY_NS;
+        isSending = false;
         archive(dead, Long.MAX_VALUE);
         Shards.execute(shard, this::send);
+    }
+
+    /// Nothing is sent before the pause after a failure is over, however many records are acknowledged meanwhile.
+    private void sendNext() {
+        isSending = false;
+        send();
     }
 
     /// Once, when it has failed for some seconds.
@@ -92,8 +99,13 @@ final class DeadLetterSender {
                 code.message());
     }
 
+    /// Whether writes have failed for a few seconds.
+    boolean isFailing() {
+        return retryNs >= FAILING_RETRY_NS && records.deadCount() > 0;
+    }
+
     boolean isIdle() {
-        return !isSending && records.nextDead(1).isEmpty();
+        return !isSending && records.deadCount() == 0;
     }
 
     void close() {

@@ -1,5 +1,6 @@
 package io.millrace.queue.delivery;
 
+import io.millrace.coordinator.delivery.Moment;
 import io.millrace.model.Clock;
 import io.millrace.model.record.RecordReader;
 import io.millrace.queue.sharestate.DeadLetters;
@@ -22,6 +23,10 @@ public record DeliveryContext(
         RecordReader reader,
         EffectiveConfig configs,
         Clock clock) {
+
+    Moment now() {
+        return new Moment(nowMs(), clock.wallMs());
+    }
 
     /// Milliseconds on a clock that does not go back.
     long nowMs() {

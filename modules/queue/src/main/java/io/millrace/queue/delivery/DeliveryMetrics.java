@@ -2,11 +2,14 @@ package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.coordinator.delivery.Acknowledgement;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.model.DeliveryStall;
 import io.millrace.model.metrics.Metrics;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,7 @@ public final class DeliveryMetrics {
     private static final String ACKNOWLEDGED = "millrace_share_record_acknowledgements_total";
     private static final String TIMEOUTS = "millrace_share_acquisition_lock_timeouts_total";
     private static final String ARCHIVED = "millrace_share_archived_records_total";
+    private static final String STALLED = "millrace_share_stalled";
     private static final List<AcknowledgeType> TYPES =
             List.of(AcknowledgeType.ACCEPT, AcknowledgeType.RELEASE, AcknowledgeType.REJECT, AcknowledgeType.RENEW);
 
@@ -43,6 +47,8 @@ public final class DeliveryMetrics {
     private final Metrics metrics;
     private final Map<Key, Counters> counters = new ConcurrentHashMap<>();
 
+    private final Set<SharePartition> stalled = ConcurrentHashMap.newKeySet();
+
     public DeliveryMetrics(Metrics metrics) {
         this.metrics = metrics;
     }
@@ -57,6 +63,25 @@ public final class DeliveryMetrics {
         }
         known.isUsed = true;
         return known;
+    }
+
+    /// Something holds a group up in a partition. At most [#MAX_GROUPS_AND_TOPICS] partitions are shown.
+    void addStall(SharePartition partition, String topic, DeliveryStall stall) {
+        if (stalled.size() >= MAX_GROUPS_AND_TOPICS || !stalled.add(partition)) return;
+        metrics.gauge(
+                STALLED,
+                "1 while something keeps a share group from going on in a partition",
+                () -> 1,
+                labels(partition, topic, stall));
+    }
+
+    void removeStall(SharePartition partition, String topic, DeliveryStall stall) {
+        if (stalled.remove(partition)) metrics.remove(STALLED, labels(partition, topic, stall));
+    }
+
+    private static String[] labels(SharePartition partition, String topic, DeliveryStall stall) {
+        var index = Integer.toString(partition.partition());
+        return new String[] {"group", partition.group(), "topic", topic, "partition", index, "reason", stall.label()};
     }
 
     /// Removes the counters that were not used since the last call.

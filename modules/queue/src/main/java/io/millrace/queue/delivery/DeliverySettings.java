@@ -15,23 +15,35 @@ import io.millrace.request.EffectiveConfig;
 
 /// The settings that the deliveries of a topic to a share group depend on.
 ///
-/// @param isReadCommitted whether members get only records of committed transactions
-/// @param offsetReset     `share.auto.offset.reset`
-/// @param ttlMs           `delivery.ttl.ms` of the topic
+/// @param isLockLimitStrict whether somebody has chosen the limit of record locks
+/// @param isReadCommitted   whether members get only records of committed transactions
+/// @param offsetReset       `share.auto.offset.reset`, or `earliest` if the topic waits for the group
+/// @param ttlMs             `delivery.ttl.ms` of the topic
 record DeliverySettings(
-        DeliveryLimits limits, boolean isReadCommitted, String offsetReset, DeliveryOrder order, long ttlMs) {
+        DeliveryLimits limits,
+        boolean isLockLimitStrict,
+        boolean isReadCommitted,
+        String offsetReset,
+        DeliveryOrder order,
+        long ttlMs) {
 
+    private static final String EARLIEST = "earliest";
+
+    /// @param topic the topic that has the records, also if the group consumes a view of it
     static DeliverySettings of(EffectiveConfig configs, ClusterImage image, String group, String topic) {
         var own = ConfigValues.of(image.config(ConfigResource.group(group)));
+        var server = configs.serverValues(image);
+        var ofTopic = configs.topicValues(image, topic);
+        var awaited = ofTopic.get(TopicSettings.RETENTION_CONSUMERS);
+        boolean isAwaited = awaited.contains(group) || awaited.contains(TopicSettings.ALL_CONSUMERS);
         return new DeliverySettings(
-                limits(own, configs.serverValues(image), group),
+                limits(own, server, group),
+                own.isSet(GroupSettings.SHARE_MAX_LOCKS.name()) || server.isSet(ShareGroupSettings.MAX_LOCKS.name()),
                 own.get(GroupSettings.SHARE_ISOLATION).equals("read_committed"),
-                own.get(GroupSettings.SHARE_OFFSET_RESET),
+                isAwaited ? EARLIEST : own.get(GroupSettings.SHARE_OFFSET_RESET),
                 new DeliveryOrder(
                         own.get(GroupSettings.SHARE_ORDER).equals("key"), own.get(GroupSettings.SHARE_PRIORITY)),
-                configs.topicValues(image, topic)
-                        .get(TopicSettings.DELIVERY_TTL)
-                        .toMillis());
+                ofTopic.get(TopicSettings.DELIVERY_TTL).toMillis());
     }
 
     private static DeliveryLimits limits(ConfigValues own, ConfigValues server, String group) {
@@ -45,6 +57,11 @@ record DeliverySettings(
                 new RetryBackoff(
                         own.get(GroupSettings.SHARE_BACKOFF).toMillis(),
                         own.get(GroupSettings.SHARE_MAX_BACKOFF).toMillis()));
+    }
+
+    /// Whether a new group gets the records that exist.
+    boolean beginsWithFirstRecord() {
+        return offsetReset.equals(EARLIEST);
     }
 
     /// Whether deliveries depend on more than the offsets of the records.

@@ -1,5 +1,6 @@
 package io.millrace.queue.delivery;
 
+import io.millrace.coordinator.delivery.DeliveryLimits;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.replica.Shard;
 import io.millrace.request.EffectiveConfig;
@@ -33,8 +34,8 @@ final class DeliverySettingsCache {
         return known.computeIfAbsent(new Key(group, topic), _ -> DeliverySettings.of(configs, image, group, topic));
     }
 
-    /// The duration of a group's record locks.
-    int lockDurationMs(String group) {
-        return (int) of(group, "").limits().lockDurationMs();
+    /// They do not depend on the topic.
+    DeliveryLimits limitsOf(String group) {
+        return of(group, "").limits();
     }
 }

@@ -2,7 +2,10 @@ package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.Acknowledgement;
 import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.model.DeliveryCounts;
 import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import java.util.HashMap;
@@ -10,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -18,9 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The deliveries from the partitions of one event loop. Belongs to that loop.
 ///
-/// A delivery exists while share sessions use it, so there are at most as many as partitions in all sessions.
-/// When the last session ends, the state is forgotten, and the next one reads it again: meanwhile an
-/// administrator may have reset it.
+/// A delivery exists while share sessions or leases use it, and for a minute longer if it knows much of the backlog.
+/// Then the state is forgotten, and the next session reads it again.
 final class PartitionDeliveries {
 
     /// How long a fetch waits for a partition that is being opened.
@@ -41,9 +45,10 @@ final class PartitionDeliveries {
     private final DeliveryLoop loop;
     private boolean isChecking;
 
-    PartitionDeliveries(Shard shard, DeliveryContext context, DeliveryMetrics metrics) {
+    PartitionDeliveries(Shard shard, DeliveryContext context, DeliveryMetrics metrics, LookaheadMemory memory) {
         this.shard = shard;
-        this.loop = new DeliveryLoop(shard, context, new DeliverySettingsCache(shard, context.configs()), metrics);
+        this.loop =
+                new DeliveryLoop(shard, context, new DeliverySettingsCache(shard, context.configs()), metrics, memory);
     }
 
     DeliverySettingsCache settings() {
@@ -91,7 +96,8 @@ final class PartitionDeliveries {
             return Promise.completed(new AcquireResult.Refused(existing.refusal()));
         }
         var delivery = existing != null && existing.isCurrent() ? existing : create(key, partition);
-        bySession.computeIfAbsent(session.id(), _ -> new LinkedHashSet<>()).add(new Use(key, request.member()));
+        if (session.lease() == null)
+            bySession.computeIfAbsent(session.id(), _ -> new LinkedHashSet<>()).add(new Use(key, request.member()));
         return delivery.acquire(request).map(result -> {
             if (listener != null && result instanceof AcquireResult.Nothing) delivery.await(listener);
             return result;
@@ -120,14 +126,39 @@ final class PartitionDeliveries {
     }
 
     /// Applies what a member did with records. Completes with NONE when it is stored, or with Kafka's error.
-    Promise<Errors> acknowledge(SharePartition key, String member, List<Acknowledgement> acknowledgements) {
+    Promise<Errors> acknowledge(SharePartition key, ShareSession session, List<Acknowledgement> acknowledgements) {
         var partition = partitionIfOpen(key);
         if (partition == null || !partition.isLeader()) return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
         var delivery = deliveries.get(key);
-        if (delivery == null) return Promise.completed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        if (delivery == null)
+            return Promise.completed(
+                    session.lease() == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_RECORD_STATE);
         return delivery.isCurrent()
-                ? delivery.acknowledge(member, acknowledgements)
+                ? delivery.acknowledge(session, acknowledgements)
                 : Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+
+    /// Counts the unfinished records of a group. Empty if this node does not lead the partition, or cannot read the
+    /// state.
+    ///
+    /// @param stored what the share coordinator knows
+    Promise<Optional<DeliveryCounts>> count(SharePartition key, SummaryResult.Found stored) {
+        return shard.find(sourceId(key), key.partition(), OPENING_WAIT_NS).flatMap(found -> {
+            if (!(found instanceof Shard.LookupResult.Local(var partition)) || !partition.isLeader())
+                return Promise.completed(Optional.empty());
+            if (stored.startOffset() == ShareState.UNKNOWN_OFFSET)
+                return Promise.completed(Optional.of(countForNewGroup(key, partition)));
+            var existing = deliveries.get(key);
+            boolean isUsable = existing != null && existing.isCurrent() && !existing.isOlderThan(stored.epoch());
+            return (isUsable ? Objects.requireNonNull(existing) : create(key, partition)).count();
+        });
+    }
+
+    /// Counting must not decide where the group begins.
+    private DeliveryCounts countForNewGroup(SharePartition key, Partition partition) {
+        if (!settings().of(key.group(), partition.topic()).beginsWithFirstRecord()) return DeliveryCounts.NONE;
+        long ready = partition.highWatermark() - partition.logStartOffset();
+        return new DeliveryCounts(Math.max(0, ready), 0, 0, 0, DeliveryCounts.NO_TIME, null);
     }
 
     /// A member does not fetch from a partition any more.
@@ -139,13 +170,13 @@ final class PartitionDeliveries {
     }
 
     /// A share session has ended: releases what its member has.
-    void endSession(long session) {
+    void endSession(long session, boolean hasClosed) {
         var uses = bySession.remove(session);
         if (uses == null) return;
         for (var use : uses) {
             var delivery = deliveries.get(use.key());
             if (delivery == null) continue;
-            delivery.endSession(use.member(), session);
+            delivery.endSession(use.member(), session, hasClosed);
             removeIfIdle(use.key());
         }
     }
@@ -160,8 +191,8 @@ final class PartitionDeliveries {
     private void check() {
         isChecking = false;
         for (var delivery : List.copyOf(deliveries.values())) {
-            delivery.removeLeaving();
             if (delivery.isCurrent()) {
+                delivery.check();
                 removeIfIdle(delivery.key());
             } else {
                 deliveries.remove(delivery.key(), delivery);

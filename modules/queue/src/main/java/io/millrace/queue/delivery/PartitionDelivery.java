@@ -2,20 +2,17 @@ package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.coordinator.delivery.Acknowledgement;
+import io.millrace.coordinator.delivery.DeliveryLimits;
 import io.millrace.coordinator.delivery.InFlightRecords;
-import io.millrace.coordinator.delivery.OrderedRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
-import io.millrace.metadata.image.TopicView;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.model.DeliveryCounts;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.Partition;
-import io.millrace.replica.Shard;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import io.millrace.replica.Shards;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -28,183 +25,183 @@ import org.jspecify.annotations.Nullable;
 /// 2. One read is in progress at a time, because two would find the same records.
 /// 3. If there is something to deliver and fetches wait, then one of them has been notified, or will be.
 final class PartitionDelivery implements StoredStateWriter.Listener {
+    /// Unless the limit of record locks is strict, members without records may exceed it up to this factor.
+    private static final int MAX_LOCK_EXCESS = 4;
 
-    private final SharePartition key;
-    private final Partition partition;
+    /// For how long what was learnt about the backlog is kept while nobody uses it.
+    private static final long KEEP_MS = 60_000;
+
+    private final DeliverySource source;
     private final int leaderEpoch;
-    private final Shard shard;
     private final DeliveryContext context;
-    private final DeliverySettingsCache settingsCache;
-    private final DeliveryMetrics metrics;
     private final Runnable onIdle;
-    private final VisibleRecords visible;
+    private final DeliveryMembers members = new DeliveryMembers();
+    private final WaitingFetches waiting;
+    private final StallMonitor stalls;
 
-    /// What the group consumes; null if that is the topic itself.
-    private final @Nullable TopicView view;
+    /// Null until the stored state is read.
+    private @Nullable LoadedState state;
 
-    /// The newest share session of each member that has fetched from this partition.
-    private final Map<String, Long> sessions = new HashMap<>();
-
-    /// Sessions that have begun since the state was read. They get nothing before it is known that the group's offsets
-    /// were not reset meanwhile.
-    private final Set<Long> unchecked = new HashSet<>();
-
-    /// Members that do not fetch from this partition any more, and may still have records of it.
-    private final Set<String> leaving = new LinkedHashSet<>();
-
-    /// The fetches that wait for records, in the order of their arrival. Each is notified once.
-    private final Set<Runnable> waiting = new LinkedHashSet<>();
-
-    private final Runnable partitionListener = this::onPartitionChanged;
-
-    /// The state of the group's records, and what stores it. Null until the stored state is read.
-    private @Nullable State state;
-
-    private @Nullable OrderedRecords ordered;
     private boolean isLoading;
     private boolean isReading;
-    private boolean isListening;
+
+    /// Whether something has changed during the read in progress, which may not have seen it.
+    private boolean wasBusy;
+
     private Loop.@Nullable Timer expiryTimer;
 
     /// When the timer is due.
     private long expiryMs;
 
+    private long keepUntilMs = Long.MIN_VALUE;
+
+    /// The last read has found nothing, and the next read would not either before this time.
+    private long emptyUntilMs = Long.MIN_VALUE;
+
     /// Why nothing is delivered any more; NONE while it is.
     private Errors refusal = Errors.NONE;
 
-    private record State(
-            InFlightRecords records, StoredStateWriter writer, StoredStateCheck check, DeadLetterSender deadLetters) {
-
-        boolean isIdle() {
-            return writer.isIdle() && deadLetters.isIdle();
-        }
-    }
-
     /// @param onIdle runs when nobody uses this object any more, and there is nothing to store
     PartitionDelivery(SharePartition key, Partition partition, DeliveryLoop loop, Runnable onIdle) {
-        this.key = key;
-        this.partition = partition;
+        this.source = new DeliverySource(key, partition, loop);
         this.leaderEpoch = partition.leaderEpoch().orElseThrow();
-        this.shard = loop.shard();
         this.context = loop.context();
-        this.settingsCache = loop.settings();
-        this.metrics = loop.metrics();
         this.onIdle = onIdle;
-        var slices = new SliceReader(shard, partition, this::settings, context);
-        this.view = shard.image().view(key.topicId()).orElse(null);
-        this.visible = new VisibleRecords(shard, partition, slices, view == null ? null : view.filter(), context);
+        this.waiting = new WaitingFetches(source, this::onPartitionChanged);
+        this.stalls = new StallMonitor(source, loop.metrics());
     }
 
     SharePartition key() {
-        return key;
+        return source.key();
     }
 
     /// Whether this node still leads the partition as it did at the beginning, so that the state is the newest.
     boolean isCurrent() {
+        var partition = source.partition();
         return refusal == Errors.NONE
-                && (view == null || shard.image().view(view.id()).isPresent())
+                && !source.isDeleted()
                 && partition.isLeader()
                 && partition.leaderEpoch().orElse(-1) == leaderEpoch;
     }
 
     /// Whether nobody uses it, and everything is stored.
     boolean isIdle() {
-        return sessions.isEmpty() && !isLoading && !isReading && (state == null || state.isIdle());
-    }
-
-    /// They may change at any time.
-    private DeliverySettings settings() {
-        return settingsCache.of(key.group(), partition.topic());
-    }
-
-    private DeliveryMetrics.Counters counters() {
-        return metrics.of(key.group(), view == null ? partition.topic() : view.name());
+        long nowMs = context.nowMs();
+        boolean isUsed = members.count(nowMs) > 0 || !waiting.isEmpty() || nowMs < keepUntilMs;
+        return !isUsed && !isLoading && !isReading && (state == null || state.isIdle());
     }
 
     /// Gives available records to a member. If there are none, see [#await].
     Promise<AcquireResult> acquire(AcquireRequest request) {
-        long session = request.session().id();
-        boolean mustCheck = !hasSession(request) && (state != null || isLoading);
-        if (mustCheck) unchecked.add(session);
-        sessions.merge(request.member(), session, Math::max);
-        leaving.remove(request.member());
+        if (refusal != Errors.NONE) return Promise.completed(new AcquireResult.Refused(refusal));
+        var session = request.session();
+        boolean mustCheck = members.onFetch(session, context.nowMs()) && (state != null || isLoading);
+        if (mustCheck) members.addUnchecked(session);
         if (state == null) load();
         else if (mustCheck) checkState(state);
         var known = state;
+        if (known != null && !isReading && !members.isUnchecked(session)) return read(known, request);
+        wasBusy |= isReading;
+        // a lease may not wait for records, and must not be told that there are none
+        return session.lease() == null || refusal != Errors.NONE
+                ? Promise.completed(AcquireResult.NOTHING)
+                : waiting.awaitTurn()
+                        .flatMap(isTurn -> isTurn ? acquire(request) : Promise.completed(AcquireResult.NOTHING));
+    }
+
+    private Promise<AcquireResult> read(LoadedState known, AcquireRequest request) {
         // without contact to the quorum, another node may deliver the same records
-        if (known == null || isReading || unchecked.contains(session) || !partition.hasAllCommittedRecords())
-            return Promise.completed(AcquireResult.NOTHING);
+        if (!source.partition().hasAllCommittedRecords()) return Promise.completed(AcquireResult.NOTHING);
+        var lease = request.session().lease();
+        if (lease != null && lease.isProbe()) return Promise.completed(probe());
         isReading = true;
-        var source = new AcquiringRead.Source(
-                shard, partition, known.records(), orderedRecords(known.records()), visible, settings());
-        return new AcquiringRead(source, request.limitedTo(fairCount()), context, () -> refusal(request))
+        if (known.lookahead().isLarge()) keepUntilMs = context.nowMs() + KEEP_MS;
+        var limits = request.session().adjust(limitsOf(request.member(), known.records()));
+        return new AcquiringRead(
+                        source,
+                        known.records(),
+                        known.lookahead(),
+                        request.limitedTo(fairCount()),
+                        limits,
+                        () -> refusal(request))
                 .run()
                 .map(this::onRead);
+    }
+
+    /// A probe takes no records, so the next fetch has to be notified too.
+    private AcquireResult probe() {
+        if (context.nowMs() < emptyUntilMs || !hasAvailable()) return AcquireResult.NOTHING;
+        notifyNext();
+        return new AcquireResult.Available();
     }
 
     /// How many records a member may get at a time: its part of those that may be delivered. Otherwise a quick member
     /// could have them all, and the others would have nothing to do.
     private int fairCount() {
-        return Math.ceilDiv(settings().limits().maxRecordLocks(), sessions.size());
+        return Math.ceilDiv(source.settings().limits().maxRecordLocks(), Math.max(1, members.count(context.nowMs())));
     }
 
-    private void checkState(State known) {
-        var checked = List.copyOf(unchecked);
+    /// A member without records gets its part even if a member that hangs has all locks.
+    private DeliveryLimits limitsOf(String member, InFlightRecords records) {
+        var limits = source.settings().limits();
+        if (records.freeLocks(limits) > 0 || records.hasAny(member)) return limits;
+        return limits.withMaxRecordLocks(
+                (int) Math.min(widestLimits().maxRecordLocks(), records.acquiredCount() + fairCount()));
+    }
+
+    private DeliveryLimits widestLimits() {
+        var settings = source.settings();
+        var limits = settings.limits();
+        return settings.isLockLimitStrict()
+                ? limits
+                : limits.withMaxRecordLocks(MAX_LOCK_EXCESS * limits.maxRecordLocks());
+    }
+
+    private void checkState(LoadedState known) {
+        var checked = members.unchecked();
         known.check().run().thenAccept(code -> {
-            checked.forEach(unchecked::remove);
-            if (code == Errors.NONE) notifyNext();
+            members.onChecked(checked);
+            if (code == Errors.NONE) onFree();
             else close(code);
         });
-    }
-
-    /// What the order of deliveries depends on; null if that is only the offset.
-    private @Nullable OrderedRecords orderedRecords(InFlightRecords records) {
-        if (!settings().isOrdered()) ordered = null;
-        else if (ordered == null) ordered = new OrderedRecords(records);
-        return ordered;
     }
 
     /// Why nothing must be given to the member any more; NONE if it can get records.
     private Errors refusal(AcquireRequest request) {
         if (refusal != Errors.NONE) return refusal;
-        return hasSession(request) ? Errors.NONE : Errors.SHARE_SESSION_NOT_FOUND;
-    }
-
-    /// Whether the session of a request is the newest one of its member.
-    private boolean hasSession(AcquireRequest request) {
-        return Long.valueOf(request.session().id()).equals(sessions.get(request.member()));
+        return members.isNewest(request.session()) ? Errors.NONE : Errors.SHARE_SESSION_NOT_FOUND;
     }
 
     private AcquireResult onRead(AcquireResult result) {
         isReading = false;
-        if (state != null) {
-            countArchived(state.records());
-            state.writer().storeChanges();
-            if (ordered != null) state.deadLetters().send(); // records may have expired
+        stalls.onRead(result);
+        passChangesOn();
+        if (result instanceof AcquireResult.Acquired acquired) {
+            source.partition().metrics().countBytesOut(acquired.sizeBytes());
+            source.counters().onDelivered(acquired.count());
         }
-        switch (result) {
-            case AcquireResult.Acquired acquired -> {
-                partition.metrics().countBytesOut(acquired.sizeBytes());
-                counters().onDelivered(acquired.count());
-                scheduleExpiry(context.nowMs() + settings().limits().lockDurationMs());
-                notifyNext();
-            }
-            case AcquireResult.Nothing(long retryDelayNs)
-            when retryDelayNs >= 0 -> shard.loop().schedule(retryDelayNs, this::notifyNext);
-            case AcquireResult.Nothing _ -> {}
-            case AcquireResult.Refused _ -> notifyNext();
+        if (result instanceof AcquireResult.Nothing(long retryDelayNs) && retryDelayNs >= 0) {
+            emptyUntilMs = context.nowMs() + TimeUnit.NANOSECONDS.toMillis(retryDelayNs);
+            source.shard().loop().schedule(retryDelayNs, this::notifyNext);
         }
+        boolean isStale = wasBusy;
+        wasBusy = false;
+        waiting.giveTurns(() -> !isReading);
+        if (!(result instanceof AcquireResult.Nothing)) notifyNext();
+        else if (isStale) Shards.execute(source.shard(), this::notifyNext); // when this fetch waits too
         return result;
+    }
+
+    /// Fetches that had to wait for the state can go on.
+    private void onFree() {
+        waiting.giveTurns(() -> !isReading);
+        notifyNext();
     }
 
     /// Runs `listener` once when there may be something to deliver.
     void await(Runnable listener) {
-        if (refusal != Errors.NONE) {
-            listener.run();
-            return;
-        }
-        waiting.add(listener);
-        listenToPartition();
+        if (refusal == Errors.NONE) waiting.add(listener);
+        else listener.run();
     }
 
     /// A fetch does not wait any more. If it was notified, another one has to be.
@@ -212,52 +209,28 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         if (!waiting.remove(listener)) notifyNext();
     }
 
-    private void listenToPartition() {
-        if (isListening || waiting.isEmpty()) return;
-        isListening = true;
-        partition.addListener(visible.reader(), partitionListener);
-    }
-
     private void onPartitionChanged() {
-        isListening = false;
         if (isCurrent()) notifyNext();
-        else notifyAllWaiting();
-        listenToPartition();
+        else waiting.notifyEach();
     }
 
-    /// Notifies the fetch that has waited longest, if there is something for it. If the order of deliveries
-    /// depends on the records, only some members may get what is available, so all are notified.
+    /// Notifies the fetch that has waited longest, if there is something for it. Beyond the limit of locks only some
+    /// members get records, so all are notified.
     private void notifyNext() {
-        if (waiting.isEmpty() || !hasAvailable()) return;
-        if (settings().isOrdered()) {
-            notifyAllWaiting();
-            return;
-        }
-        var first = waiting.iterator().next();
-        waiting.remove(first);
-        first.run();
-    }
-
-    private void notifyAllWaiting() {
-        var all = List.copyOf(waiting);
-        waiting.clear();
-        all.forEach(Runnable::run);
+        wasBusy |= isReading;
+        if (state == null || waiting.isEmpty() || !hasAvailable()) return;
+        if (state.records().freeLocks(source.settings().limits()) > 0) waiting.notifyFirst();
+        else waiting.notifyEach();
     }
 
     private boolean hasAvailable() {
-        if (state == null || isReading) return false;
-        long next = state.records().nextOffset(settings().limits(), context.nowMs());
-        if (next == InFlightRecords.NONE) return false;
-        long end = settings().isReadCommitted() ? partition.lastStableOffset() : partition.highWatermark();
-        return next < end && !visible.isNothingBetween(next, end);
+        return state != null && !isReading && state.hasAvailable(source, widestLimits());
     }
 
     private void load() {
         if (isLoading) return;
         isLoading = true;
-        new StoredStateReader(key, partition, leaderEpoch, shard, context, settings())
-                .read()
-                .thenAccept(this::onLoaded);
+        new StoredStateReader(source, leaderEpoch).read().thenAccept(this::onLoaded);
     }
 
     private void onLoaded(StoredStateReader.Result result) {
@@ -265,102 +238,137 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         switch (result) {
             case StoredStateReader.Result.Found found -> {
                 var records = found.records();
-                var writer = new StoredStateWriter(key, leaderEpoch, found, shard, context, this);
-                var deadLetters = new DeadLetterSender(key, records, shard, context, this::onReleased);
-                var check = new StoredStateCheck(key, leaderEpoch, found.epoch(), shard, context);
-                var loaded = new State(records, writer, check, deadLetters);
+                var loaded = new LoadedState(
+                        records,
+                        new Lookahead(source, records, this::onChanged),
+                        new StoredStateWriter(source, leaderEpoch, found, this),
+                        new StoredStateCheck(key(), leaderEpoch, found.epoch(), source.shard(), context),
+                        new DeadLetterSender(key(), records, source.shard(), context, this::onChanged));
+                chooseFormat(records);
                 // nothing is delivered before a new start offset is stored: the next leader might choose a later one
-                if (records.hasChanges()) writer.store().thenAccept(_ -> onStartStored(loaded));
+                if (records.hasChanges()) loaded.writer().store().thenAccept(_ -> onStartStored(loaded));
                 else onStartStored(loaded);
             }
             case StoredStateReader.Result.Refused(var code) -> close(code);
         }
     }
 
-    private void onStartStored(State loaded) {
+    /// The image of this node may be older than the state, which then has a set of offsets already. The share
+    /// coordinator keeps that set, whatever form the changes have.
+    private void chooseFormat(InFlightRecords records) {
+        records.setStoredAsBatches(!source.shard().image().level().includes(ClusterLevel.QUEUES));
+    }
+
+    private void onStartStored(LoadedState loaded) {
         isLoading = false;
         if (refusal != Errors.NONE) return;
         state = loaded;
-        if (!unchecked.isEmpty()) checkState(loaded);
-        onReleased();
+        if (!members.unchecked().isEmpty()) checkState(loaded);
+        passChangesOn();
+        onFree();
         if (isIdle()) onIdle.run();
     }
 
     /// Applies what a member did with records. Completes with NONE when it is stored, or with Kafka's error.
-    Promise<Errors> acknowledge(String member, List<Acknowledgement> acknowledgements) {
+    Promise<Errors> acknowledge(ShareSession session, List<Acknowledgement> acknowledgements) {
         var known = state;
         if (known == null) return Promise.completed(Errors.INVALID_RECORD_STATE);
-        var code =
-                known.records().acknowledge(member, acknowledgements, settings().limits(), context.nowMs());
+        var limits = session.adjust(source.settings().limits());
+        var code = session.lease() == null
+                ? known.records().acknowledge(session.member(), acknowledgements, limits, context.nowMs())
+                : known.records().acknowledgeLease(session.member(), acknowledgements, limits, context.nowMs());
         if (code != Errors.NONE) return Promise.completed(code);
-        counters().onAcknowledged(acknowledgements);
+        source.counters().onAcknowledged(acknowledgements);
         boolean isRenewal = acknowledgements.stream().allMatch(one -> one.type() == AcknowledgeType.RENEW);
-        if (isRenewal) return Promise.completed(Errors.NONE);
-        var stored = known.writer().store();
-        onReleased();
+        var stored = isRenewal ? Promise.completed(Errors.NONE) : known.writer().store();
+        onChanged();
         return stored;
     }
 
-    private void scheduleExpiry(long atMs) {
-        if (atMs == Long.MAX_VALUE || (expiryTimer != null && expiryMs <= atMs)) return;
-        if (expiryTimer != null) expiryTimer.cancel();
-        expiryMs = atMs;
-        long delayMs = Math.max(0, atMs - context.nowMs());
-        expiryTimer = shard.loop().schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), this::expireLocks);
+    /// Counts the unfinished records. Empty if the state cannot be read, or was replaced since it was read.
+    Promise<Optional<DeliveryCounts>> count() {
+        keepUntilMs = context.nowMs() + KEEP_MS;
+        if (state == null) load();
+        var known = state;
+        if (refusal != Errors.NONE) return Promise.completed(Optional.empty());
+        if (known == null)
+            return waiting.awaitTurn().flatMap(isTurn -> isTurn ? count() : Promise.completed(Optional.empty()));
+        return new BacklogCount(source, known, stalls.stall()).run().map(counts -> {
+            onChanged();
+            return Optional.of(counts);
+        });
+    }
+
+    /// Whether the state in memory is older than a reset of the group's offsets.
+    boolean isOlderThan(int stateEpoch) {
+        return state != null && state.writer().stateEpoch() < stateEpoch;
     }
 
     private void expireLocks() {
         expiryTimer = null;
         if (state == null || refusal != Errors.NONE) return;
-        var records = state.records();
-        long expired = records.expireLocks(settings().limits(), context.nowMs());
-        if (expired > 0) counters().onTimeout(expired);
-        onReleased();
-        scheduleExpiry(records.nextTimeMs(context.nowMs()));
+        long expired = state.records().expireLocks(source.settings().limits(), context.nowMs());
+        if (expired > 0) source.counters().onTimeout(expired);
+        onChanged();
     }
 
-    /// Members have finished or released records.
-    private void onReleased() {
-        if (state == null) return;
-        countArchived(state.records());
-        state.writer().storeChanges();
-        state.deadLetters().send();
-        if (settings().limits().backoff().firstMs() > 0)
-            scheduleExpiry(state.records().nextTimeMs(context.nowMs()));
+    /// Records were finished, released or found.
+    private void onChanged() {
+        passChangesOn();
         notifyNext();
     }
 
-    private void countArchived(InFlightRecords records) {
-        long count = records.takeDeadCount();
-        if (count > 0) counters().onArchived(count);
+    /// Starts what follows from changes of the records.
+    private void passChangesOn() {
+        if (state == null || refusal != Errors.NONE) return;
+        long dead = state.records().takeDeadCount();
+        if (dead > 0) source.counters().onArchived(dead);
+        state.writer().storeChanges();
+        state.deadLetters().send();
+        long atMs = state.records().nextTimeMs();
+        if (atMs == Long.MAX_VALUE || (expiryTimer != null && expiryMs <= atMs)) return;
+        if (expiryTimer != null) expiryTimer.cancel();
+        expiryMs = atMs;
+        long delayMs = Math.clamp(atMs - context.nowMs(), 0, KEEP_MS);
+        expiryTimer = source.shard().loop().schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), this::expireLocks);
     }
 
     /// A member does not fetch from this partition any more. It keeps what it has, until the locks expire.
     void leave(String member) {
-        if (sessions.containsKey(member)) leaving.add(member);
-        removeLeaving();
+        members.leave(member);
+        members.removeLeaving(this::hasRecords);
     }
 
-    /// Forgets members that have left and have no records any more.
-    void removeLeaving() {
-        leaving.removeIf(member -> {
-            if (state != null && state.records().hasAny(member)) return false;
-            sessions.remove(member);
-            return true;
-        });
+    private boolean hasRecords(String member) {
+        return state != null && state.records().hasAny(member);
+    }
+
+    /// Called every second.
+    void check() {
+        members.removeLeaving(this::hasRecords);
+        stalls.check(state, widestLimits());
+        if (state == null) return;
+        chooseFormat(state.records());
+        // other groups may have freed memory, or the settings may have changed
+        onChanged();
     }
 
     /// A share session has ended: the member does not get to process what it has. If the member has a newer
     /// session, that one continues.
-    void endSession(String member, long session) {
-        if (!sessions.remove(member, session)) return;
-        leaving.remove(member);
-        if (state != null) state.records().release(member, settings().limits());
-        onReleased();
+    ///
+    /// @param hasClosed whether the member has ended it, and not failed
+    void endSession(String member, long session, boolean hasClosed) {
+        if (!members.endSession(member, session)) return;
+        if (state != null)
+            state.records().release(member, hasClosed, source.settings().limits(), context.nowMs());
+        onChanged();
     }
 
+    /// The next records of keys may be ready now.
     @Override
     public void onStored() {
+        if (state != null) state.lookahead().account();
+        notifyNext();
         if (isIdle()) onIdle.run();
     }
 
@@ -374,13 +382,9 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         if (refusal != Errors.NONE) return;
         refusal = clientError(code);
         if (expiryTimer != null) expiryTimer.cancel();
-        partition.removeListener(partitionListener);
-        if (state != null) {
-            state.writer().close(refusal);
-            state.check().close();
-            state.deadLetters().close();
-        }
-        notifyAllWaiting();
+        if (state != null) state.close(refusal);
+        stalls.close();
+        waiting.close();
     }
 
     /// Why it was closed; NONE while it is open.

@@ -5,6 +5,8 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.LeaderHints;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.LeaseField;
+import io.millrace.wire.LeaseField.Lease;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -31,6 +33,8 @@ public final class ShareAcknowledgeHandler
     public Promise<ShareAcknowledgeResponseData> handle(RequestContext context, ShareAcknowledgeRequestData request) {
         var invalid = ShareRequests.invalidReason(request.groupId(), request.memberId());
         if (!invalid.isEmpty()) return refuse(context, Errors.INVALID_REQUEST, invalid);
+        var lease = LeaseField.read(request);
+        if (lease.isPresent()) return acknowledgeLease(context, request, lease.get());
         int epoch = request.shareSessionEpoch();
         if (epoch == ShareSessions.INITIAL_EPOCH) return refuse(context, Errors.INVALID_SHARE_SESSION_EPOCH);
         var sessions = requests.sessions(context);
@@ -40,9 +44,20 @@ public final class ShareAcknowledgeHandler
                 acknowledgements(context, request).apply(session).map(codes -> {
                     if (epoch == ShareSessions.FINAL_EPOCH) sessions.end(context, session);
                     return response(context, codes)
-                            .setAcquisitionLockTimeoutMs(requests.lockDurationMs(context, session.group()));
+                            .setAcquisitionLockTimeoutMs(requests.lockDurationMs(context, session));
                 });
         };
+    }
+
+    private Promise<ShareAcknowledgeResponseData> acknowledgeLease(
+            RequestContext context, ShareAcknowledgeRequestData request, Lease lease) {
+        var refusal = ShareRequests.refusal(context, lease);
+        if (refusal != Errors.NONE) return refuse(context, refusal);
+        var session = ShareSession.ofLease(request.groupId(), request.memberId(), lease);
+        return acknowledgements(context, request)
+                .apply(session)
+                .map(codes -> response(context, codes)
+                        .setAcquisitionLockTimeoutMs(requests.lockDurationMs(context, session)));
     }
 
     private ShareAcknowledgements acknowledgements(RequestContext context, ShareAcknowledgeRequestData request) {

@@ -58,12 +58,12 @@ final class ShareAcknowledgements {
             return Promise.completed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         if (acknowledgements.get().isEmpty()) return Promise.completed(Errors.NONE);
         var key = new SharePartition(session.group(), partition.topicId(), partition.index());
-        var member = session.member();
+
         var shards = deliveries.shards();
         return shards.call(
                 shards.owner(context.image().sourceId(partition.topicId()), partition.index()),
                 context.shard(),
-                owner -> deliveries.of(owner).acknowledge(key, member, acknowledgements.get()),
+                owner -> deliveries.of(owner).acknowledge(key, session, acknowledgements.get()),
                 () -> Errors.NOT_LEADER_OR_FOLLOWER);
     }
 }

@@ -17,11 +17,11 @@ public final class ShareDeliveries {
     private final DeliveryContext context;
     private final List<PartitionDeliveries> byLoop;
 
-    public ShareDeliveries(Shards shards, DeliveryContext context, DeliveryMetrics metrics) {
+    public ShareDeliveries(Shards shards, DeliveryContext context, DeliveryMetrics metrics, LookaheadMemory memory) {
         this.shards = shards;
         this.context = context;
         this.byLoop = shards.all().stream()
-                .map(shard -> new PartitionDeliveries(shard, context, metrics))
+                .map(shard -> new PartitionDeliveries(shard, context, metrics, memory))
                 .toList();
         shards.all().getFirst().loop().execute(() -> scheduleRemoval(metrics));
     }
@@ -56,7 +56,9 @@ public final class ShareDeliveries {
     }
 
     /// Releases what the member of a share session has. Any thread.
-    void endSession(long session) {
-        for (var shard : shards.all()) Shards.execute(shard, () -> of(shard).endSession(session));
+    ///
+    /// @param hasClosed whether the member has ended it, and not failed
+    void endSession(long session, boolean hasClosed) {
+        for (var shard : shards.all()) Shards.execute(shard, () -> of(shard).endSession(session, hasClosed));
     }
 }

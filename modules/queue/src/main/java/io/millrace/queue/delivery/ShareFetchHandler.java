@@ -6,6 +6,8 @@ import io.millrace.model.Promise;
 import io.millrace.queue.delivery.WaitingShareFetch.Outcome;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.LeaseField;
+import io.millrace.wire.LeaseField.Lease;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.ShareFetchRequestData;
@@ -41,6 +43,8 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
         if (!invalid.isEmpty()) return refuse(context, Errors.INVALID_REQUEST, invalid);
 
         var acknowledgements = acknowledgements(context, request);
+        var lease = LeaseField.read(request);
+        if (lease.isPresent()) return fetchLease(context, request, lease.get(), acknowledgements);
         if (request.shareSessionEpoch() == ShareSessions.INITIAL_EPOCH && !acknowledgements.isEmpty())
             return refuse(context, Errors.INVALID_REQUEST, "the first request of a session has acknowledgements");
         var sessions = requests.sessions(context);
@@ -63,6 +67,22 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
                 }));
             }
         };
+    }
+
+    private Promise<ShareFetchResponseData> fetchLease(
+            RequestContext context,
+            ShareFetchRequestData request,
+            Lease lease,
+            ShareAcknowledgements acknowledgements) {
+        var refusal = ShareRequests.refusal(context, lease);
+        if (refusal != Errors.NONE) return refuse(context, refusal, refusal.message());
+        var session = ShareSession.ofLease(request.groupId(), request.memberId(), lease);
+        for (var topic : request.topics())
+            for (var partition : topic.partitions())
+                session.add(new PartitionId(topic.topicId(), partition.partitionIndex()));
+        var stored = acknowledgements.apply(session);
+        return fetch(context, request, session)
+                .flatMap(outcomes -> stored.map(codes -> response(context, session, outcomes, codes)));
     }
 
     /// A fetch might take longer than the time for which the records are renewed (KIP-1222).
@@ -137,7 +157,7 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
         session.pace().onDelivered(count, requests.deliveries().nowNs());
         return new ShareFetchResponseBuilder(context)
                 .build(outcomes, stored)
-                .setAcquisitionLockTimeoutMs(requests.lockDurationMs(context, session.group()));
+                .setAcquisitionLockTimeoutMs(requests.lockDurationMs(context, session));
     }
 
     /// If there are too many sessions, the client tries again at once. So the error comes as late as an empty

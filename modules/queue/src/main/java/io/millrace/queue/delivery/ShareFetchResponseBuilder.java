@@ -78,7 +78,7 @@ final class ShareFetchResponseBuilder {
                 data.setErrorCode(context.countError(code).code()).setErrorMessage(code.message());
                 addLeader(outcome.partition(), code, data);
             }
-            case AcquireResult.Nothing _ -> {}
+            case AcquireResult.Nothing _, AcquireResult.Available _ -> {}
         }
     }
 

@@ -1,10 +1,13 @@
 package io.millrace.queue.delivery;
 
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.request.RequestContext;
 import io.millrace.request.SessionLimits;
+import io.millrace.wire.LeaseField.Lease;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// What ShareFetch and ShareAcknowledge have in common: the share sessions of each event loop, and the
@@ -49,8 +52,15 @@ public final class ShareRequests {
         return new ShareAcknowledgements(request, deliveries, hasRenewals);
     }
 
-    /// The duration of a group's record locks.
-    int lockDurationMs(RequestContext request, String group) {
-        return deliveries.of(request.shard()).settings().lockDurationMs(group);
+    /// The duration of a member's record locks.
+    int lockDurationMs(RequestContext request, ShareSession session) {
+        var limits = deliveries.of(request.shard()).settings().limitsOf(session.group());
+        return (int) session.adjust(limits).lockDurationMs();
+    }
+
+    /// Why a request for a lease is refused; NONE if it is not.
+    static Errors refusal(RequestContext request, Lease lease) {
+        if (!request.image().level().includes(ClusterLevel.QUEUES)) return Errors.UNSUPPORTED_VERSION;
+        return lease.isValid() ? Errors.NONE : Errors.INVALID_REQUEST;
     }
 }

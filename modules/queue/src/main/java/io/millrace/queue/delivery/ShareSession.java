@@ -1,21 +1,29 @@
 package io.millrace.queue.delivery;
 
+import io.millrace.coordinator.delivery.DeliveryLimits;
 import io.millrace.model.PartitionId;
+import io.millrace.wire.LeaseField;
+import io.millrace.wire.LeaseField.Lease;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// The partitions from which a member of a share group fetches, kept between its requests to this node. Belongs
 /// to the loop of the member's connection, and ends with that. The loops of the partitions see who it is, and whether
 /// it has ended.
 final class ShareSession {
 
+    /// The id of all leases.
+    static final long LEASE_ID = -1;
+
     private final long id;
     private final String group;
     private final String member;
     private final Set<PartitionId> partitions = new LinkedHashSet<>();
     private final ProcessingPace pace = new ProcessingPace();
+    private final @Nullable Lease lease;
     private int nextEpoch = 1;
 
     /// Written by the connection's loop, read by those of the partitions.
@@ -23,9 +31,32 @@ final class ShareSession {
 
     /// @param id larger than that of every earlier session on this node
     ShareSession(long id, String group, String member) {
+        this(id, group, member, null);
+    }
+
+    private ShareSession(long id, String group, String member, @Nullable Lease lease) {
+        this.lease = lease;
         this.id = id;
         this.group = group;
         this.member = member;
+    }
+
+    /// Stands in for the session of one request with a [LeaseField]. It never ends, so nothing releases its records.
+    static ShareSession ofLease(String group, String member, Lease lease) {
+        return new ShareSession(LEASE_ID, group, member, lease);
+    }
+
+    /// Null for a real session.
+    @Nullable
+    Lease lease() {
+        return lease;
+    }
+
+    /// The limits of the group, with the times that a lease asks for.
+    DeliveryLimits adjust(DeliveryLimits limits) {
+        if (lease == null) return limits;
+        var locked = lease.lockMs() == LeaseField.OF_GROUP ? limits : limits.withLockDuration(lease.lockMs());
+        return lease.delayMs() == LeaseField.OF_GROUP ? locked : locked.withPause(lease.delayMs());
     }
 
     long id() {

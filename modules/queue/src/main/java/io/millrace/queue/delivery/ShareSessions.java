@@ -70,7 +70,7 @@ final class ShareSessions {
     private Result start(RequestContext context, Key key) {
         if (sessions.size() >= limits.sessions()) return new Result.Refused(Errors.SHARE_SESSION_LIMIT_REACHED);
         var session = new ShareSession(lastId.incrementAndGet(), key.group(), key.member());
-        Runnable cleanup = () -> end(key);
+        Runnable cleanup = () -> end(key, false);
         sessions.put(key, new Entry(session, cleanup));
         context.connectionState().addCleanup(cleanup);
         return new Result.Active(session);
@@ -107,16 +107,17 @@ final class ShareSessions {
         var entry = sessions.get(key);
         if (entry == null || !entry.session().equals(session)) return;
         context.connectionState().removeCleanup(entry.cleanup());
-        end(key);
+        end(key, true);
     }
 
-    private void end(Key key) {
+    /// @param hasClosed or else its connection has ended
+    private void end(Key key, boolean hasClosed) {
         var entry = sessions.remove(key);
         if (entry == null) return;
         var session = entry.session();
         partitionCount -= session.size();
         session.end();
-        deliveries.endSession(session.id());
+        deliveries.endSession(session.id(), hasClosed);
     }
 
     /// The number of sessions.

@@ -58,17 +58,22 @@ final class SliceReader {
 
     /// Reads from the batch on that contains `offset`: up to `maxBytes`, but at least one batch.
     Promise<Result> read(long offset, int maxBytes) {
-        return read(offset, maxBytes, 0);
+        return read(reader(), offset, maxBytes, 0);
     }
 
-    private Promise<Result> read(long offset, int maxBytes, int lookups) {
-        return switch (partition.read(reader(), offset, maxBytes, true)) {
+    /// The same up to the first open transaction, whatever the isolation level of the group is.
+    Promise<Result> readCommitted(long offset, int maxBytes) {
+        return read(new ReadContext.Consumer(-1, -1, false, true), offset, maxBytes, 0);
+    }
+
+    private Promise<Result> read(ReadContext reader, long offset, int maxBytes, int lookups) {
+        return switch (partition.read(reader, offset, maxBytes, true)) {
             case ReadResult.Cold(var lookup)
             when !readAhead.isDone() -> {
                 lookup.release();
-                yield readAhead.flatMap(_ -> read(offset, maxBytes, lookups));
+                yield readAhead.flatMap(_ -> read(reader, offset, maxBytes, lookups));
             }
-            case ReadResult.Cold(var lookup) -> load(lookup, offset, maxBytes, lookups);
+            case ReadResult.Cold(var lookup) -> load(reader, lookup, offset, maxBytes, lookups);
             case ReadResult.Records found -> {
                 var slice = found.slice();
                 yield Promise.completed(
@@ -80,7 +85,7 @@ final class SliceReader {
         };
     }
 
-    private Promise<Result> load(ColdLookup lookup, long offset, int maxBytes, int lookups) {
+    private Promise<Result> load(ReadContext reader, ColdLookup lookup, long offset, int maxBytes, int lookups) {
         if (lookups == MAX_LOOKUPS) {
             lookup.release();
             return retryLater();
@@ -89,7 +94,7 @@ final class SliceReader {
         if (loading.isEmpty()) return retryLater();
         return loading.get().flatMap(loaded -> {
             var refused = partition.reader().completeLookup(loaded);
-            return refused.isPresent() ? missing(refused.get().code()) : read(offset, maxBytes, lookups + 1);
+            return refused.isPresent() ? missing(refused.get().code()) : read(reader, offset, maxBytes, lookups + 1);
         });
     }
 

@@ -28,8 +28,9 @@ final class StoredStateReader {
 
     sealed interface Result {
 
-        /// @param epoch see [ShareState#epoch]
-        record Found(InFlightRecords records, int epoch) implements Result {}
+        /// @param epoch      see [ShareState#epoch]
+        /// @param skippedEnd see [Progress#skippedEnd]
+        record Found(InFlightRecords records, int epoch, long skippedEnd) implements Result {}
 
         record Refused(Errors code) implements Result {}
     }
@@ -41,19 +42,13 @@ final class StoredStateReader {
     private final DeliveryContext context;
     private final DeliverySettings settings;
 
-    StoredStateReader(
-            SharePartition key,
-            Partition partition,
-            int leaderEpoch,
-            Shard shard,
-            DeliveryContext context,
-            DeliverySettings settings) {
-        this.key = key;
-        this.partition = partition;
+    StoredStateReader(DeliverySource source, int leaderEpoch) {
+        this.key = source.key();
+        this.partition = source.partition();
         this.leaderEpoch = leaderEpoch;
-        this.shard = shard;
-        this.context = context;
-        this.settings = settings;
+        this.shard = source.shard();
+        this.context = source.context();
+        this.settings = source.settings();
     }
 
     /// Whether an error of the state's coordinator passes by itself. The others say that this node has to read
@@ -83,14 +78,16 @@ final class StoredStateReader {
                     ? retry()
                     : Promise.completed(new Result.Refused(Errors.NOT_LEADER_OR_FOLLOWER));
         long logEnd = partition.logEndOffset();
-        if (endOffset(state) > logEnd) return restartAt(Math.min(state.startOffset(), logEnd));
+        if (state.endOffset() > logEnd) return restartAt(Math.min(state.startOffset(), logEnd));
         if (state.startOffset() != ShareState.UNKNOWN_OFFSET)
-            return Promise.completed(
-                    new Result.Found(new InFlightRecords(state.startOffset(), state.batches(), logEnd), state.epoch()));
+            return Promise.completed(new Result.Found(
+                    new InFlightRecords(state, context.now()),
+                    state.epoch(),
+                    state.progress().skippedEnd()));
         return firstOffset().flatMap(offset -> {
             if (offset == UNKNOWN) return retry();
             logOlderRecords(offset);
-            return Promise.completed(new Result.Found(new InFlightRecords(offset), state.epoch()));
+            return Promise.completed(new Result.Found(new InFlightRecords(offset), state.epoch(), offset));
         });
     }
 
@@ -110,14 +107,6 @@ final class StoredStateReader {
                 key.group());
     }
 
-    /// One past the last offset of which something is stored.
-    private static long endOffset(ShareState state) {
-        var batches = state.batches();
-        return batches.isEmpty()
-                ? state.startOffset()
-                : Math.max(state.startOffset(), batches.getLast().offsets().end());
-    }
-
     /// The end of the log was lost, for example in an unclean election. The stored offsets after it will belong to
     /// other records, which must not count as finished, neither here nor for the next leader. Final states remain
     /// until a reset, so all of them are forgotten.
@@ -134,7 +123,7 @@ final class StoredStateReader {
     /// Where a group begins that has not consumed the partition before.
     private Promise<Long> firstOffset() {
         var reset = settings.offsetReset();
-        if (reset.equals("earliest")) return Promise.completed(partition.logStartOffset());
+        if (settings.beginsWithFirstRecord()) return Promise.completed(partition.logStartOffset());
         long end = partition.highWatermark();
         if (!reset.startsWith(BY_DURATION)) return Promise.completed(end);
         long timeMs = context.clock().wallMs()

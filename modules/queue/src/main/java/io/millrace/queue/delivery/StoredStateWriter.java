@@ -1,9 +1,12 @@
 package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.InFlightRecords;
+import io.millrace.coordinator.sharestate.OffsetSet;
+import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore.Change;
+import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +22,7 @@ final class StoredStateWriter {
     /// What the owner of the state does about the end of a write.
     interface Listener {
 
-        /// A write is done, and nothing is left to store.
+        /// A write is done.
         void onStored();
 
         /// The state cannot be written any more: another node leads the partition, or the group's offsets were
@@ -31,6 +34,11 @@ final class StoredStateWriter {
     private final int leaderEpoch;
     private final int stateEpoch;
     private final InFlightRecords records;
+    private final Partition partition;
+
+    /// See [Progress#skippedEnd].
+    private long skippedEnd;
+
     private final Shard shard;
     private final DeliveryContext context;
     private final Listener listener;
@@ -48,19 +56,15 @@ final class StoredStateWriter {
     /// Why nothing is written any more; NONE while it is.
     private Errors refusal = Errors.NONE;
 
-    StoredStateWriter(
-            SharePartition key,
-            int leaderEpoch,
-            StoredStateReader.Result.Found state,
-            Shard shard,
-            DeliveryContext context,
-            Listener listener) {
-        this.key = key;
+    StoredStateWriter(DeliverySource source, int leaderEpoch, StoredStateReader.Result.Found state, Listener listener) {
+        this.key = source.key();
+        this.partition = source.partition();
+        this.skippedEnd = state.skippedEnd();
         this.leaderEpoch = leaderEpoch;
         this.stateEpoch = state.epoch();
         this.records = state.records();
-        this.shard = shard;
-        this.context = context;
+        this.shard = source.shard();
+        this.context = source.context();
         this.listener = listener;
     }
 
@@ -75,7 +79,8 @@ final class StoredStateWriter {
 
     /// Stores what has changed, if anything; nobody waits for it.
     void storeChanges() {
-        if (records.hasChanges()) schedule();
+        boolean areSkippedGone = skippedEnd > 0 && partition.logStartOffset() >= skippedEnd;
+        if (records.hasChanges() || areSkippedGone) schedule();
     }
 
     boolean isIdle() {
@@ -95,10 +100,29 @@ final class StoredStateWriter {
         isWriting = true;
         storing = waiting;
         waiting = new ArrayList<>();
-        var changes = records.takeChanges();
-        var change =
-                new Change(stateEpoch, leaderEpoch, changes.startOffset(), changes.completeCount(), changes.batches());
-        context.store().write(shard, key, change).thenAccept(this::onWritten);
+        context.store().write(shard, key, takeChange()).thenAccept(this::onWritten);
+    }
+
+    private Change takeChange() {
+        var changes = records.takeChanges(context.now());
+        if (partition.logStartOffset() >= skippedEnd) skippedEnd = 0;
+        boolean isBatches = records.isStoredAsBatches();
+        return new Change(
+                stateEpoch,
+                leaderEpoch,
+                changes.startOffset(),
+                changes.completeCount(),
+                isBatches ? changes.allAsBatches() : changes.batches(),
+                new Progress(isBatches ? OffsetSet.EMPTY : changes.finished(), skippedEnd));
+    }
+
+    int stateEpoch() {
+        return stateEpoch;
+    }
+
+    /// Whether writes have failed for a few seconds.
+    boolean isFailing() {
+        return retryNs == MAX_RETRY_NS;
     }
 
     private void onWritten(Errors code) {
@@ -109,11 +133,12 @@ final class StoredStateWriter {
         }
         isWriting = false;
         retryNs = FIRST_RETRY_NS;
+        records.onChangesStored();
         var stored = storing;
         storing = List.of();
         if (!waiting.isEmpty() || records.hasChanges()) schedule();
         stored.forEach(promise -> promise.complete(Errors.NONE));
-        if (isIdle()) listener.onStored();
+        listener.onStored();
     }
 
     private void onFailed(Errors code) {

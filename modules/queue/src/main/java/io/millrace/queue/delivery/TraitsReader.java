@@ -1,7 +1,7 @@
 package io.millrace.queue.delivery;
 
-import io.millrace.coordinator.delivery.OrderedRecords;
 import io.millrace.coordinator.delivery.RecordTraits;
+import io.millrace.model.DeliveryCounts;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.LogRecord;
@@ -14,106 +14,124 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Looks at further records of a partition, if the order of deliveries depends on them. A file thread parses them,
-/// because they may be compressed.
+/// Reads which records a share group has in a part of a partition, and what their delivery depends on. A file thread
+/// parses them, because they may be compressed.
 final class TraitsReader {
-
     private static final Logger LOG = LoggerFactory.getLogger(TraitsReader.class);
 
-    /// How many more records than needed are taken from a batch.
-    private static final int MAX_EXTRA_RECORDS = 1_000;
+    /// The rest is left for the next read, because a small batch may have millions of records.
+    private static final int MAX_RECORDS = 20_000;
 
-    /// How much is loaded into memory at a time, unless a single batch is larger. The next read continues there.
-    private static final int MAX_READ_BYTES = 4 << 20;
+    /// How much is loaded into memory at a time, unless a single batch is larger.
+    private static final int MAX_READ_BYTES = 1 << 20;
 
     /// The delay if the file threads are busy.
     private static final long BUSY_DELAY_NS = 20_000_000;
 
-    /// The records of some batches.
-    ///
-    /// @param end one past the last offset; -1 if the records cannot be read
-    private record Found(List<RecordTraits> records, long end) {
+    sealed interface Result {}
 
-        private static final Found NOTHING = new Found(List.of(), -1);
-    }
+    /// @param end         one past the last offset that was looked at
+    /// @param firstTimeMs the timestamp of the first record; [DeliveryCounts#NO_TIME] if there is none
+    record Found(List<RecordTraits> records, long end, long firstTimeMs) implements Result {}
 
-    private final AcquiringRead.Source source;
-    private final OrderedRecords ordered;
-    private final DeliveryContext context;
+    /// @param result what a member gets instead
+    record Missing(AcquireResult result) implements Result {}
 
-    TraitsReader(AcquiringRead.Source source, OrderedRecords ordered, DeliveryContext context) {
+    private static final Result CORRUPT = new Missing(new AcquireResult.Refused(Errors.CORRUPT_MESSAGE));
+
+    private final DeliverySource source;
+
+    TraitsReader(DeliverySource source) {
         this.source = source;
-        this.ordered = ordered;
-        this.context = context;
     }
 
-    /// Adds the next records to those that are known, as many as the limits allow. If there are none, the result
-    /// says why; what is known can be delivered nevertheless.
-    Promise<AcquireResult> readMissing() {
-        long missing = ordered.missingCount(source.settings().limits());
-        if (missing == 0) return Promise.completed(AcquireResult.NOTHING);
-        int maxRecords = (int) Math.min(Integer.MAX_VALUE, missing + MAX_EXTRA_RECORDS);
-        int estimatedBytes = source.visible().recordSize().estimateBytes((int) Math.min(Integer.MAX_VALUE, missing));
-        return source.visible()
-                .read(ordered.end(), Math.min(MAX_READ_BYTES, estimatedBytes))
-                .flatMap(read -> switch (read) {
-                    case VisibleRecords.Missing(var result) -> Promise.completed(result);
-                    case VisibleRecords.Batches batches -> parse(batches, maxRecords);
+    /// The records from `first` on.
+    Promise<Result> read(long first) {
+        return read(first, MAX_RECORDS, MAX_READ_BYTES);
+    }
+
+    /// The same, but only one record.
+    Promise<Result> readOne(long first) {
+        return read(first, 1, 1);
+    }
+
+    private Promise<Result> read(long first, int maxRecords, int maxBytes) {
+        return source.visible().read(first, maxBytes).flatMap(read -> switch (read) {
+            case VisibleRecords.Missing(var result) -> Promise.completed(new Missing(result));
+            case VisibleRecords.Batches batches -> {
+                var parser = new Parser(first, maxRecords, source.settings().ttlMs());
+                var parsing = source.context()
+                        .coldReads()
+                        .run(source.shard(), () -> parser.parse(batches), CORRUPT)
+                        .orElseGet(() -> Promise.completed(new Missing(new AcquireResult.Nothing(BUSY_DELAY_NS))));
+                yield parsing.map(result -> {
+                    batches.release();
+                    return result;
                 });
-    }
-
-    private Promise<AcquireResult> parse(VisibleRecords.Batches batches, int maxRecords) {
-        long ttlMs = source.settings().ttlMs();
-        long first = ordered.end();
-        var parsing =
-                context.coldReads().run(source.shard(), () -> read(batches, first, ttlMs, maxRecords), Found.NOTHING);
-        if (parsing.isEmpty()) {
-            batches.release();
-            return Promise.completed(new AcquireResult.Nothing(BUSY_DELAY_NS));
-        }
-        return parsing.get().map(found -> {
-            batches.release();
-            if (found.end() < 0) return new AcquireResult.Refused(Errors.CORRUPT_MESSAGE);
-            ordered.add(found.records(), found.end());
-            return AcquireResult.NOTHING;
+            }
         });
     }
 
     /// Runs on a file thread.
-    ///
-    /// @param first      the first batch may begin before it
-    /// @param maxRecords the rest is left out, because a small batch may have millions of records
-    private Found read(VisibleRecords.Batches batches, long first, long ttlMs, int maxRecords) {
-        try {
-            var bytes = batches.readFully();
-            var records = new ArrayList<RecordTraits>();
-            long end = -1;
-            int position = bytes.position();
-            while (records.size() < maxRecords && bytes.limit() - position >= RecordBatch.HEADER_BYTES) {
-                var batch = new RecordBatch(bytes, position);
-                if (bytes.limit() - position < batch.sizeBytes()) break;
-                var flaw = BatchParser.validateStored(batch);
-                if (!flaw.isEmpty()) throw new IOException("corrupt batch: " + flaw);
-                if (!batch.isControl() && !batches.isAborted(batch))
-                    context.reader().read(batch, record -> {
-                        if (record.offset() >= first && records.size() < maxRecords) records.add(traits(record, ttlMs));
-                    });
-                boolean isComplete = records.size() < maxRecords;
-                end = isComplete ? batch.endOffset() : records.getLast().offset() + 1;
-                position += batch.sizeBytes();
-            }
-            return new Found(records, end);
-        } catch (IOException | MalformedRecords e) {
-            LOG.warn("partition {} cannot be read from offset {}", source.partition(), first, e);
-            return Found.NOTHING;
-        }
-    }
+    private final class Parser {
+        private final int maxRecords;
+        private final long ttlMs;
+        private final List<RecordTraits> records = new ArrayList<>();
+        private long firstTimeMs = DeliveryCounts.NO_TIME;
+        private long end;
 
-    private static RecordTraits traits(LogRecord record, long ttlMs) {
-        return new RecordTraits(
-                record.offset(),
-                DeliveryHeaders.keyHash(record.key()),
-                DeliveryHeaders.priority(record),
-                DeliveryHeaders.expiresAtMs(record, ttlMs));
+        /// @param first the first batch may begin before it
+        private Parser(long first, int maxRecords, long ttlMs) {
+            this.end = first;
+            this.maxRecords = maxRecords;
+            this.ttlMs = ttlMs;
+        }
+
+        private Result parse(VisibleRecords.Batches batches) {
+            long first = end;
+            try {
+                for (var batch : batches.readAll()) {
+                    if (isFull() || batch.isRedriven()) break;
+                    var flaw = BatchParser.validateStored(batch);
+                    if (!flaw.isEmpty()) throw new IOException("corrupt batch: " + flaw);
+                    if (!batch.isControl() && !batches.isAborted(batch)) parse(batch);
+                    if (!isFull()) end = Math.max(end, batch.endOffset());
+                }
+            } catch (IOException e) {
+                LOG.warn("partition {} cannot be read at offset {}", source.partition(), end, e);
+            }
+            return end > first ? new Found(records, end, firstTimeMs) : CORRUPT;
+        }
+
+        /// A batch that is too large when it is decompressed, or malformed, must not stop the group. Members may be
+        /// able to read it, so its records are delivered as if they had no key and no headers.
+        private void parse(RecordBatch batch) {
+            try {
+                source.context().reader().read(batch, this::add);
+            } catch (MalformedRecords e) {
+                LOG.warn(
+                        "partition {}: the batch at offset {} is delivered without regard to keys and headers: {}",
+                        source.partition(),
+                        batch.baseOffset(),
+                        e.getMessage());
+                for (end = Math.max(end, batch.baseOffset()); end < batch.endOffset() && !isFull(); end++)
+                    records.add(new RecordTraits(end, RecordTraits.NO_KEY, 0, Long.MAX_VALUE));
+            }
+        }
+
+        private void add(LogRecord record) {
+            if (record.offset() < end || isFull()) return;
+            if (records.isEmpty()) firstTimeMs = record.timestampMs();
+            records.add(new RecordTraits(
+                    record.offset(),
+                    DeliveryHeaders.keyHash(record.key()),
+                    DeliveryHeaders.priority(record),
+                    DeliveryHeaders.expiresAtMs(record, ttlMs)));
+            end = record.offset() + 1;
+        }
+
+        private boolean isFull() {
+            return records.size() >= maxRecords;
+        }
     }
 }

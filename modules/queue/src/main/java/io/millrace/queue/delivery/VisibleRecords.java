@@ -12,6 +12,8 @@ import io.millrace.replica.view.PartitionViews;
 import io.millrace.request.ViewRead;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,16 +29,33 @@ final class VisibleRecords {
     /// When to try again if the file threads are busy.
     private static final long RETRY_DELAY_NS = 20_000_000;
 
+    private static final int NOT_FOUND = -1;
+
     sealed interface Result {}
 
     /// @param result what the member gets instead
     record Missing(AcquireResult result) implements Result {}
 
-    /// Consecutive batches. What a view does not show is missing between their offsets.
+    /// Consecutive batches. What a view does not show is missing between their offsets. Readers must stop at a batch
+    /// that [is redriven][RecordBatch#isRedriven]: the first batch never is.
     sealed interface Batches extends Result {
 
         /// Reads all batches into memory. Blocks.
         ByteBuffer readFully() throws IOException;
+
+        /// Reads the whole batches into memory. Blocks.
+        default List<RecordBatch> readAll() throws IOException {
+            var bytes = readFully();
+            var batches = new ArrayList<RecordBatch>();
+            for (int position = bytes.position(); bytes.limit() - position >= RecordBatch.HEADER_BYTES; ) {
+                var batch = new RecordBatch(bytes, position);
+                if (batch.sizeBytes() < RecordBatch.HEADER_BYTES) throw new IOException("corrupt batch: " + batch);
+                if (bytes.limit() - position < batch.sizeBytes()) break;
+                batches.add(batch);
+                position += batch.sizeBytes();
+            }
+            return batches;
+        }
 
         /// Whether a batch belongs to an aborted transaction.
         boolean isAborted(RecordBatch batch);
@@ -86,19 +105,15 @@ final class VisibleRecords {
     private final SliceReader slices;
     private final @Nullable HeaderFilter filter;
     private final DeliveryContext context;
+    private final RedrivenRecords redriven;
 
-    /// @param filter of the view; null if the group consumes the topic itself
-    VisibleRecords(
-            Shard shard,
-            Partition partition,
-            SliceReader slices,
-            @Nullable HeaderFilter filter,
-            DeliveryContext context) {
-        this.shard = shard;
-        this.partition = partition;
+    VisibleRecords(DeliverySource source, SliceReader slices) {
+        this.shard = source.shard();
+        this.partition = source.partition();
         this.slices = slices;
-        this.filter = filter;
-        this.context = context;
+        this.filter = source.filter();
+        this.context = source.context();
+        this.redriven = new RedrivenRecords(source, slices);
     }
 
     /// How the records of the partition are read for the group.
@@ -113,9 +128,14 @@ final class VisibleRecords {
     /// Reads from the batch on that contains `offset`: up to `maxBytes`, but at least one batch.
     Promise<Result> read(long offset, int maxBytes) {
         if (filter == null)
-            return slices.read(offset, maxBytes).map(read -> switch (read) {
-                case SliceReader.Result.Missing(var result) -> new Missing(result);
-                case SliceReader.Result.Found(var slice) -> new InFile(slice);
+            return slices.read(offset, maxBytes).flatMap(read -> switch (read) {
+                case SliceReader.Result.Missing(var result) -> Promise.completed(new Missing(result));
+                case SliceReader.Result.Found(var slice)
+                when findRedriven(slice, 1) == 0 -> {
+                    slice.fileSlice().release();
+                    yield redriven.read(offset, maxBytes);
+                }
+                case SliceReader.Result.Found(var slice) -> Promise.completed(new InFile(slice));
             });
         var selected = new FilteredRead(filter, offset);
         PartitionViews.of(partition).onRead(selected);
@@ -130,6 +150,13 @@ final class VisibleRecords {
         var selected = view.records();
         return slices.read(selected.nextOffset(), FilteredRead.STEP_BYTES).flatMap(read -> switch (read) {
             case SliceReader.Result.Missing(var result) -> Promise.completed(selectedOr(selected, first, result));
+            case SliceReader.Result.Found(var slice)
+            when !endBeforeRedriven(slice) -> {
+                slice.fileSlice().release();
+                yield selected.nextOffset() > first
+                        ? Promise.completed(new InMemory(selected.takeBytes()))
+                        : redriven.read(first, limit.maxBytes());
+            }
             case SliceReader.Result.Found(var slice) ->
                 view.add(shard, partition, slice, limit, context.coldReads(), () -> {})
                         .map(adding -> adding.flatMap(code -> {
@@ -147,6 +174,25 @@ final class VisibleRecords {
                         .orElseGet(() -> Promise.completed(
                                 selectedOr(selected, first, new AcquireResult.Nothing(RETRY_DELAY_NS))));
         });
+    }
+
+    /// Cuts the slice off before its first redriven batch. Returns whether anything is left.
+    private static boolean endBeforeRedriven(LogSlice slice) {
+        int position = findRedriven(slice, Integer.MAX_VALUE);
+        if (position > 0) slice.fileSlice().limit(position);
+        return position != 0;
+    }
+
+    /// The position of the first redriven batch among the first batches of a slice, or [#NOT_FOUND].
+    private static int findRedriven(LogSlice slice, int maxBatches) {
+        var batches = slice.batches();
+        try {
+            for (int i = 0; i < maxBatches && batches.next(); i++)
+                if (batches.header().isRedriven()) return batches.positionBytes();
+            return NOT_FOUND;
+        } catch (IOException _) {
+            return NOT_FOUND; // reading the slice again reports it
+        }
     }
 
     /// What was selected before the log could not be read any further.

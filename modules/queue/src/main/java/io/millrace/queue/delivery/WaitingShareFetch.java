@@ -170,7 +170,11 @@ final class WaitingShareFetch {
 
     private void onRoundDone() {
         if (isCancelled) discard();
-        else if (isLastRound || count > 0 || hasError()) finish();
+        else if (isLastRound || count > 0 || hasAvailable() || hasError()) finish();
+    }
+
+    private boolean hasAvailable() {
+        return partitions.stream().anyMatch(partition -> partition.result() instanceof AcquireResult.Available);
     }
 
     /// Partitions that do not exist end the wait only if there are no others: the member may keep a deleted one

@@ -113,8 +113,11 @@ public final class GroupPositionsHandler implements ApiHandler<ListGroupsRequest
         });
     }
 
-    /// All records before it are done. A group whose state cannot be read keeps its records.
+    /// All records before it are done. A group whose state cannot be read keeps its records, and so does a group
+    /// that began after the first record: skipping is not consuming.
     private static long startOffset(@Nullable SummaryResult result) {
-        return result instanceof SummaryResult.Found found ? found.startOffset() : GroupPosition.NOTHING_CONSUMED;
+        return result instanceof SummaryResult.Found found && !found.hasSkipped()
+                ? found.startOffset()
+                : GroupPosition.NOTHING_CONSUMED;
     }
 }

@@ -1,6 +1,8 @@
 package io.millrace.queue.sharestate;
 
 import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.Pause;
+import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareRecord;
 import io.millrace.coordinator.sharestate.ShareRecord.Deleted;
@@ -16,10 +18,12 @@ import io.millrace.request.coordinator.KafkaFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes and decodes the records of `__share_group_state`, byte for byte as Kafka 4.4 writes them.
+/// Encodes and decodes the records of `__share_group_state`, byte for byte as Kafka 4.4 writes them, but
+/// for the [ProgressFields].
 ///
 /// A key starts with its type: 0 for a snapshot, 1 for an update. A value starts with its version, which is 0. A
 /// snapshot without value is a deletion. Records of other types are skipped.
@@ -83,7 +87,7 @@ final class ShareRecordCodec {
                 .int64(state.startOffset())
                 .int64(snapshot.createdMs())
                 .int64(snapshot.writtenMs());
-        return batchesAndCount(out, state.batches(), state.completeCount());
+        return batchesAndTags(out, state.batches(), state.completeCount(), state.progress());
     }
 
     private static ByteBuffer value(Update update) {
@@ -92,21 +96,25 @@ final class ShareRecordCodec {
                 .int32(update.snapshotEpoch())
                 .int32(update.leaderEpoch())
                 .int64(update.startOffset());
-        return batchesAndCount(out, update.batches(), update.completeCount());
+        return batchesAndTags(out, update.batches(), update.completeCount(), update.progress());
     }
 
-    private static ByteBuffer batchesAndCount(KafkaFieldWriter out, List<StateBatch> batches, int completeCount) {
+    private static ByteBuffer batchesAndTags(
+            KafkaFieldWriter out, List<StateBatch> batches, int completeCount, Progress progress) {
         out.arrayLength(batches.size());
         for (var batch : batches) {
             out.int64(batch.offsets().first())
                     .int64(batch.offsets().end() - 1)
                     .int8(batch.state().number())
-                    .int16(batch.deliveryCount())
-                    .varint(0);
+                    .int16(batch.deliveryCount());
+            if (batch.pause().equals(Pause.NONE)) out.varint(0);
+            else out.varint(1).tag(ProgressFields.TAG, ProgressFields.toBytes(batch.pause()));
         }
         boolean isKnown = completeCount != ShareState.UNKNOWN_COUNT;
-        out.varint(isKnown ? 1 : 0);
+        boolean hasProgress = !progress.equals(Progress.NONE);
+        out.varint((isKnown ? 1 : 0) + (hasProgress ? 1 : 0));
         if (isKnown) out.tag(COMPLETE_COUNT_TAG, new KafkaFieldWriter().int32(completeCount));
+        if (hasProgress) out.tag(ProgressFields.TAG, ProgressFields.toBytes(progress));
         return out.toBuffer();
     }
 
@@ -118,7 +126,8 @@ final class ShareRecordCodec {
         long createdMs = in.int64();
         long writtenMs = in.int64();
         var batches = batches(in);
-        var state = new ShareState(epoch, leaderEpoch, startOffset, completeCount(in), batches);
+        var tags = in.tags();
+        var state = new ShareState(epoch, leaderEpoch, startOffset, completeCount(tags), batches, progress(tags));
         return new Snapshot(partition, snapshotEpoch, state, createdMs, writtenMs);
     }
 
@@ -127,7 +136,9 @@ final class ShareRecordCodec {
         int leaderEpoch = in.int32();
         long startOffset = in.int64();
         var batches = batches(in);
-        return new Update(partition, snapshotEpoch, leaderEpoch, startOffset, completeCount(in), batches);
+        var tags = in.tags();
+        return new Update(
+                partition, snapshotEpoch, leaderEpoch, startOffset, completeCount(tags), batches, progress(tags));
     }
 
     private static List<StateBatch> batches(KafkaFieldReader in) {
@@ -136,14 +147,18 @@ final class ShareRecordCodec {
         for (; count > 0; count--) {
             var offsets = new OffsetRange(in.int64(), in.int64() + 1);
             var state = DeliveryState.of((byte) in.int8());
-            batches.add(new StateBatch(offsets, state, in.int16()));
-            in.skipTags();
+            batches.add(new StateBatch(
+                    offsets, state, in.int16(), ProgressFields.pause(in.tags().get(ProgressFields.TAG))));
         }
         return List.copyOf(batches);
     }
 
-    private static int completeCount(KafkaFieldReader in) {
-        var tag = in.tag(COMPLETE_COUNT_TAG);
-        return tag == null ? ShareState.UNKNOWN_COUNT : tag.int32();
+    private static int completeCount(Map<Integer, ByteBuffer> tags) {
+        var tag = tags.get(COMPLETE_COUNT_TAG);
+        return tag == null ? ShareState.UNKNOWN_COUNT : new KafkaFieldReader(tag).int32();
+    }
+
+    private static Progress progress(Map<Integer, ByteBuffer> tags) {
+        return ProgressFields.progress(tags.get(ProgressFields.TAG));
     }
 }

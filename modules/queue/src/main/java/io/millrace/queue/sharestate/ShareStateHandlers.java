@@ -11,7 +11,6 @@ import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
 import org.apache.kafka.common.message.InitializeShareGroupStateRequestData;
@@ -100,7 +99,8 @@ public final class ShareStateHandlers {
                             .setErrorCode(code.code())
                             .setErrorMessage(messageOf(code));
                     if (!(result instanceof Found(var state))) return answer;
-                    return answer.setStateEpoch(state.epoch())
+                    return ProgressFields.with(state.progress(), answer)
+                            .setStateEpoch(state.epoch())
                             .setStartOffset(state.startOffset())
                             .setStateBatches(ShareStateMessages.batches(state));
                 });
@@ -125,18 +125,20 @@ public final class ShareStateHandlers {
 
     private Promise<WriteShareGroupStateResponseData.PartitionResult> write(
             RequestContext context, SharePartition id, WriteShareGroupStateRequestData.PartitionData partition) {
-        var batches = ShareStateMessages.batches(partition);
-        LongFunction<ShareCommand> command = token -> new ShareCommand.Write(
-                token,
-                id,
-                partition.stateEpoch(),
-                partition.leaderEpoch(),
-                partition.startOffset(),
-                partition.deliveryCompleteCount(),
-                batches.orElseThrow());
-        var response = batches.isEmpty()
-                ? Promise.<ShareResponse>completed(new Refused(Errors.INVALID_REQUEST))
-                : coordinator.submit(context.shard(), id, command);
+        var response = ShareStateMessages.change(partition)
+                .map(change -> coordinator.submit(
+                        context.shard(),
+                        id,
+                        token -> new ShareCommand.Write(
+                                token,
+                                id,
+                                change.epoch(),
+                                change.leaderEpoch(),
+                                change.startOffset(),
+                                change.completeCount(),
+                                change.batches(),
+                                change.progress())))
+                .orElseGet(() -> Promise.completed(new Refused(Errors.INVALID_REQUEST)));
         return response.map(result -> {
             var code = errorOf(context, result);
             return new WriteShareGroupStateResponseData.PartitionResult()
@@ -202,7 +204,8 @@ public final class ShareStateHandlers {
                             .setErrorCode(code.code())
                             .setErrorMessage(messageOf(code));
                     if (!(result instanceof Found(var state))) return answer;
-                    return answer.setStateEpoch(state.epoch())
+                    return ProgressFields.with(state.progress().withoutFinished(), answer)
+                            .setStateEpoch(state.epoch())
                             .setLeaderEpoch(state.leaderEpoch())
                             .setStartOffset(state.startOffset())
                             .setDeliveryCompleteCount(state.completeCount());

@@ -18,29 +18,38 @@ import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData.WriteStateData;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.Message;
 
 /// Converts states of share groups to fields of Kafka's requests and responses, and back.
 final class ShareStateMessages {
 
     private ShareStateMessages() {}
 
-    /// The changed batches of a request; empty if they are not valid.
-    static Optional<List<StateBatch>> batches(WriteShareGroupStateRequestData.PartitionData partition) {
-        var batches = new ArrayList<StateBatch>(partition.stateBatches().size());
-        for (var batch : partition.stateBatches()) {
-            boolean isValid = batch.firstOffset() >= 0
-                    && batch.lastOffset() >= batch.firstOffset()
-                    && batch.lastOffset() < Long.MAX_VALUE
-                    && DeliveryState.isValid(batch.deliveryState());
-            if (!isValid) return Optional.empty();
-            batches.add(batch(batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount()));
+    /// The change in a request; empty if it is not valid.
+    static Optional<Change> change(WriteShareGroupStateRequestData.PartitionData partition) {
+        try {
+            var batches = new ArrayList<StateBatch>(partition.stateBatches().size());
+            for (var batch : partition.stateBatches()) {
+                if (batch.lastOffset() < batch.firstOffset() || batch.lastOffset() == Long.MAX_VALUE)
+                    return Optional.empty();
+                batches.add(batch(
+                        batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount(), batch));
+            }
+            return Optional.of(new Change(
+                    partition.stateEpoch(),
+                    partition.leaderEpoch(),
+                    partition.startOffset(),
+                    partition.deliveryCompleteCount(),
+                    List.copyOf(batches),
+                    ProgressFields.progress(ProgressFields.in(partition))));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty(); // the sender gets INVALID_REQUEST
         }
-        return Optional.of(List.copyOf(batches));
     }
 
     static List<ReadShareGroupStateResponseData.StateBatch> batches(ShareState state) {
         return state.batches().stream()
-                .map(batch -> new ReadShareGroupStateResponseData.StateBatch()
+                .map(batch -> ProgressFields.with(batch.pause(), new ReadShareGroupStateResponseData.StateBatch())
                         .setFirstOffset(batch.offsets().first())
                         .setLastOffset(batch.offsets().end() - 1)
                         .setDeliveryState(batch.state().number())
@@ -51,20 +60,21 @@ final class ShareStateMessages {
     /// The state in a successful response to a leader.
     static ShareState state(ReadShareGroupStateResponseData.PartitionResult result, int leaderEpoch) {
         var batches = result.stateBatches().stream()
-                .map(batch ->
-                        batch(batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount()))
+                .map(batch -> batch(
+                        batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount(), batch))
                 .toList();
-        int complete = (int) Math.min(
-                Integer.MAX_VALUE,
-                batches.stream()
-                        .filter(batch -> batch.state().isFinal())
-                        .mapToLong(batch -> batch.offsets().count())
-                        .sum());
-        return new ShareState(result.stateEpoch(), leaderEpoch, result.startOffset(), complete, batches);
+        var progress = ProgressFields.progress(ProgressFields.in(result));
+        long complete = progress.finished().count(0, Long.MAX_VALUE);
+        for (var batch : batches)
+            if (batch.state().isFinal()) complete += batch.offsets().count();
+        int count = (int) Math.min(Integer.MAX_VALUE, complete);
+        return new ShareState(result.stateEpoch(), leaderEpoch, result.startOffset(), count, batches, progress);
     }
 
-    private static StateBatch batch(long first, long last, byte state, short deliveryCount) {
-        return new StateBatch(new OffsetRange(first, last + 1), DeliveryState.of(state), deliveryCount);
+    /// @param tags the batch with its tagged fields
+    private static StateBatch batch(long first, long last, byte state, short deliveryCount, Message tags) {
+        var pause = ProgressFields.pause(ProgressFields.in(tags));
+        return new StateBatch(new OffsetRange(first, last + 1), DeliveryState.of(state), deliveryCount, pause);
     }
 
     /// @param changes by partition, all of the same group
@@ -73,7 +83,7 @@ final class ShareStateMessages {
         changes.forEach((partition, change) -> topics.computeIfAbsent(
                         partition.topicId(), id -> new WriteStateData().setTopicId(id))
                 .partitions()
-                .add(new WriteShareGroupStateRequestData.PartitionData()
+                .add(ProgressFields.with(change.progress(), new WriteShareGroupStateRequestData.PartitionData())
                         .setPartition(partition.partition())
                         .setStateEpoch(change.epoch())
                         .setLeaderEpoch(change.leaderEpoch())
@@ -86,7 +96,7 @@ final class ShareStateMessages {
     }
 
     private static WriteShareGroupStateRequestData.StateBatch batch(StateBatch batch) {
-        return new WriteShareGroupStateRequestData.StateBatch()
+        return ProgressFields.with(batch.pause(), new WriteShareGroupStateRequestData.StateBatch())
                 .setFirstOffset(batch.offsets().first())
                 .setLastOffset(batch.offsets().end() - 1)
                 .setDeliveryState(batch.state().number())

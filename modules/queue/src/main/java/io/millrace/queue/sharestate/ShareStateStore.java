@@ -1,5 +1,6 @@
 package io.millrace.queue.sharestate;
 
+import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.coordinator.sharestate.StateBatch;
@@ -31,7 +32,16 @@ public interface ShareStateStore {
         /// @param startOffset   [ShareState#UNKNOWN_OFFSET] also if the group has no state
         /// @param leaderEpoch   see [ShareState#leaderEpoch]
         /// @param completeCount see [ShareState#completeCount]
-        record Found(long startOffset, int leaderEpoch, int completeCount) implements SummaryResult {}
+        /// @param hasSkipped    whether records may still exist that are older than the group, and that it
+        ///                      never got
+        /// @param epoch         see [ShareState#epoch]
+        record Found(long startOffset, int leaderEpoch, int completeCount, boolean hasSkipped, int epoch)
+                implements SummaryResult {
+            /// Of a group that has skipped nothing.
+            public Found(long startOffset, int leaderEpoch, int completeCount) {
+                this(startOffset, leaderEpoch, completeCount, false, 0);
+            }
+        }
 
         record Refused(Errors code) implements SummaryResult {}
     }
@@ -41,7 +51,19 @@ public interface ShareStateStore {
     /// @param epoch         that of the state that the leader has read
     /// @param completeCount see [ShareState#completeCount]
     /// @param batches       those that have changed; they replace what was there
-    record Change(int epoch, int leaderEpoch, long startOffset, int completeCount, List<StateBatch> batches) {}
+    /// @param progress      its finished records are added to those that were there
+    record Change(
+            int epoch,
+            int leaderEpoch,
+            long startOffset,
+            int completeCount,
+            List<StateBatch> batches,
+            Progress progress) {
+        /// With Kafka's fields only.
+        public Change(int epoch, int leaderEpoch, long startOffset, int completeCount, List<StateBatch> batches) {
+            this(epoch, leaderEpoch, startOffset, completeCount, batches, Progress.NONE);
+        }
+    }
 
     /// Reads the state for the leader of the partition. From then on, earlier leaders cannot write any more. A group
     /// without a state gets one with [ShareState#UNKNOWN_OFFSET].

@@ -119,7 +119,13 @@ final class ShareStateSummaries {
                     results.put(
                             partition,
                             new SummaryResult.Found(
-                                    result.startOffset(), result.leaderEpoch(), result.deliveryCompleteCount()));
+                                    result.startOffset(),
+                                    result.leaderEpoch(),
+                                    result.deliveryCompleteCount(),
+                                    ProgressFields.progress(ProgressFields.in(result))
+                                                    .skippedEnd()
+                                            > 0,
+                                    result.stateEpoch()));
                 else onError(partition, code, unanswered);
             }
         }

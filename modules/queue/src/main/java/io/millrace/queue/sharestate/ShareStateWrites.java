@@ -65,12 +65,14 @@ final class ShareStateWrites {
             if (sent.size() == 1) return first;
             long startOffset = first.startOffset();
             var batches = StateBatches.merge(List.of(), first.batches());
+            var progress = first.progress();
             for (var pending : sent.subList(1, sent.size())) {
+                progress = progress.with(pending.change().progress());
                 startOffset = Math.max(startOffset, pending.change().startOffset());
                 batches = StateBatches.merge(batches, pending.change().batches());
             }
             int completeCount = sent.getLast().change().completeCount();
-            return new Change(first.epoch(), first.leaderEpoch(), startOffset, completeCount, batches);
+            return new Change(first.epoch(), first.leaderEpoch(), startOffset, completeCount, batches, progress);
         }
 
         private boolean isSameWriter(Change next) {

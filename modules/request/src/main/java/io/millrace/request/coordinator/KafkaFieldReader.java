@@ -2,6 +2,8 @@ package io.millrace.request.coordinator;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,13 @@ public final class KafkaFieldReader {
 
     public void skip(int bytes) {
         require(bytes).position(in.position() + bytes);
+    }
+
+    /// Reads all tagged fields. Returns their contents by their numbers.
+    public Map<Integer, ByteBuffer> tags() {
+        var fields = new TreeMap<Integer, ByteBuffer>();
+        for (int tags = varint(); tags > 0; tags--) fields.put(varint(), ByteBuffer.wrap(readBytes(varint())));
+        return fields;
     }
 
     /// Skips all tagged fields.

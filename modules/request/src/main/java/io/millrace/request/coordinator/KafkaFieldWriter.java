@@ -82,6 +82,13 @@ public final class KafkaFieldWriter {
         return this;
     }
 
+    /// The same for content that is encoded already.
+    public KafkaFieldWriter tag(int number, byte[] content) {
+        varint(number).varint(content.length);
+        ensureRemaining(content.length).put(content);
+        return this;
+    }
+
     public KafkaFieldWriter varint(int value) {
         int rest = value;
         while ((rest & ~0x7f) != 0) {

@@ -82,7 +82,8 @@ class ShareGroupTest {
         assertFalse(bela.assigned.isEmpty(), "nothing has to be revoked first");
         anna.heartbeat(shard);
         assertEquals(2, anna.epoch);
-        assertEquals(3, read(anna, bela));
+        assertEquals(anna.assigned, bela.assigned);
+        assertEquals(3, bela.assigned.count());
         assertNull(shard.call(HeartbeatAccepted.class, anna::request).assignment(), "it has not changed since");
     }
 

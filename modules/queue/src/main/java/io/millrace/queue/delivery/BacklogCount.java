@@ -1,0 +1,65 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.model.DeliveryCounts;
+import io.millrace.model.DeliveryStall;
+import io.millrace.model.Promise;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the unfinished records of a share group in a partition, for administrators. Belongs to the loop of the
+/// partition.
+///
+/// Delayed records and views leave many offsets without a record. In such topics it looks ahead first, so that these
+/// offsets are not counted. What it does not get to in time counts as ready, and the next count goes on from there.
+final class BacklogCount {
+    private static final long MAX_LOOKING_MS = 1_000;
+
+    /// How many batches without a record it passes to find the oldest record.
+    private static final int MAX_EMPTY_BATCHES = 16;
+
+    private final DeliverySource source;
+    private final LoadedState state;
+    private final @Nullable DeliveryStall stall;
+    private final long deadlineMs;
+
+    BacklogCount(DeliverySource source, LoadedState state, @Nullable DeliveryStall stall) {
+        this.source = source;
+        this.state = state;
+        this.stall = stall;
+        this.deadlineMs = source.context().nowMs() + MAX_LOOKING_MS;
+    }
+
+    Promise<DeliveryCounts> run() {
+        state.records().advanceStart(source.partition().logStartOffset());
+        return lookAhead(-1).flatMap(_ -> findOldest(MAX_EMPTY_BATCHES)).map(this::counts);
+    }
+
+    /// @param lastFirst where the last read began
+    private Promise<Boolean> lookAhead(long lastFirst) {
+        var lookahead = state.lookahead();
+        long first = lookahead.end();
+        boolean isUseful =
+                first > lastFirst && first < source.endOffset() && source.hasGaps() && lookahead.mayContinue();
+        return isUseful && source.context().nowMs() < deadlineMs
+                ? lookahead.advance().flatMap(_ -> lookAhead(first))
+                : Promise.completed(true);
+    }
+
+    private Promise<Long> findOldest(int attempts) {
+        long start = state.records().startOffset();
+        if (attempts == 0 || start >= source.endOffset()) return Promise.completed(DeliveryCounts.NO_TIME);
+        return new TraitsReader(source).readOne(start).flatMap(read -> {
+            if (!(read instanceof TraitsReader.Found found)) return Promise.completed(DeliveryCounts.NO_TIME);
+            if (!found.records().isEmpty()) return Promise.completed(found.firstTimeMs());
+            state.records().skip(start, found.end());
+            return findOldest(attempts - 1);
+        });
+    }
+
+    private DeliveryCounts counts(long oldestMs) {
+        var records = state.records();
+        long inFlight = records.acquiredCount();
+        long others = inFlight + records.pausedCount() + records.deadCount();
+        long ready = Math.max(0, records.unfinishedCount(source.endOffset()) - others);
+        return new DeliveryCounts(ready, inFlight, records.pausedCount(), records.deadCount(), oldestMs, stall);
+    }
+}

@@ -1,0 +1,118 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
+import io.millrace.model.DeliveryCounts;
+import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateStore;
+import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.RequestContext;
+import io.millrace.wire.DeliveryCountsField;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Answers a DescribeShareGroupOffsets with a [DeliveryCountsField], for the partitions that this node leads. All other
+/// requests go to the handler that describes offsets.
+public final class DeliveryCountsHandler
+        implements ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
+    private final ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> offsets;
+    private final ShareDeliveries deliveries;
+    private final ShareStateStore states;
+
+    /// @param offsets handles all other requests
+    public DeliveryCountsHandler(
+            ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> offsets,
+            ShareRequests requests,
+            ShareStateStore states) {
+        this.offsets = offsets;
+        this.deliveries = requests.deliveries();
+        this.states = states;
+    }
+
+    @Override
+    public Promise<DescribeShareGroupOffsetsResponseData> handle(
+            RequestContext context, DescribeShareGroupOffsetsRequestData request) {
+        if (!DeliveryCountsField.isRequested(request)) return offsets.handle(context, request);
+        return Promise.allOf(request.groups().stream()
+                        .map(group -> describe(context, group))
+                        .toList())
+                .map(groups -> new DescribeShareGroupOffsetsResponseData().setGroups(groups));
+    }
+
+    private Promise<DescribeShareGroupOffsetsResponseGroup> describe(
+            RequestContext context, DescribeShareGroupOffsetsRequestGroup request) {
+        var group = new DescribeShareGroupOffsetsResponseGroup().setGroupId(request.groupId());
+        if (request.groupId().isEmpty() || request.topics() == null)
+            return Promise.completed(group.setErrorCode(
+                    context.countError(Errors.INVALID_REQUEST).code()));
+        var wanted = new LinkedHashMap<SharePartition, DescribeShareGroupOffsetsResponsePartition>();
+        for (var topic : request.topics()) group.topics().add(prepare(context, request.groupId(), topic, wanted));
+        return states.summaries(context.shard(), wanted.keySet())
+                .flatMap(stored -> Promise.allOf(wanted.entrySet().stream()
+                        .map(entry -> count(context, entry.getKey(), stored.get(entry.getKey()), entry.getValue()))
+                        .toList()))
+                .map(_ -> group);
+    }
+
+    /// @param wanted gets the partitions that exist, each once
+    private static DescribeShareGroupOffsetsResponseTopic prepare(
+            RequestContext context,
+            String group,
+            DescribeShareGroupOffsetsRequestTopic request,
+            Map<SharePartition, DescribeShareGroupOffsetsResponsePartition> wanted) {
+        var response = new DescribeShareGroupOffsetsResponseTopic().setTopicName(request.topicName());
+        var topic = context.image().shareableTopic(request.topicName());
+        topic.ifPresent(known -> response.setTopicId(known.id()));
+        for (int index : request.partitions()) {
+            var partition = new DescribeShareGroupOffsetsResponsePartition()
+                    .setPartitionIndex(index)
+                    .setStartOffset(ShareState.UNKNOWN_OFFSET);
+            response.partitions().add(partition);
+            if (topic.flatMap(known -> known.partition(index)).isEmpty())
+                refuse(context, partition, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+            else if (wanted.putIfAbsent(new SharePartition(group, response.topicId(), index), partition) != null)
+                refuse(context, partition, Errors.INVALID_REQUEST);
+        }
+        return response;
+    }
+
+    private Promise<Boolean> count(
+            RequestContext context,
+            SharePartition key,
+            @Nullable SummaryResult stored,
+            DescribeShareGroupOffsetsResponsePartition response) {
+        if (!(stored instanceof SummaryResult.Found found)) {
+            refuse(context, response, Errors.COORDINATOR_NOT_AVAILABLE);
+            return Promise.completed(false);
+        }
+        var shards = deliveries.shards();
+        var owner = shards.owner(context.image().sourceId(key.topicId()), key.partition());
+        return shards.call(
+                        owner,
+                        context.shard(),
+                        shard -> deliveries.of(shard).count(key, found),
+                        Optional::<DeliveryCounts>empty)
+                .map(counts -> {
+                    counts.ifPresentOrElse(
+                            known -> DeliveryCountsField.write(known, response),
+                            () -> refuse(context, response, Errors.NOT_LEADER_OR_FOLLOWER));
+                    return counts.isPresent();
+                });
+    }
+
+    private static void refuse(
+            RequestContext context, DescribeShareGroupOffsetsResponsePartition partition, Errors code) {
+        partition.setErrorCode(context.countError(code).code()).setErrorMessage(code.message());
+    }
+}

@@ -1,0 +1,99 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.config.TopicSettings;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.metadata.image.TopicView;
+import io.millrace.model.filter.HeaderFilter;
+import io.millrace.replica.Partition;
+import io.millrace.replica.Shard;
+import org.jspecify.annotations.Nullable;
+
+/// A partition as one share group reads it. Belongs to the loop of the partition.
+final class DeliverySource {
+    private final SharePartition key;
+    private final Partition partition;
+    private final DeliveryLoop loop;
+    private final VisibleRecords visible;
+
+    /// What the group consumes; null if that is the topic itself.
+    private final @Nullable TopicView view;
+
+    DeliverySource(SharePartition key, Partition partition, DeliveryLoop loop) {
+        this.key = key;
+        this.partition = partition;
+        this.loop = loop;
+        this.view = loop.shard().image().view(key.topicId()).orElse(null);
+        var slices = new SliceReader(shard(), partition, this::settings, context());
+        this.visible = new VisibleRecords(this, slices);
+    }
+
+    SharePartition key() {
+        return key;
+    }
+
+    Partition partition() {
+        return partition;
+    }
+
+    Shard shard() {
+        return loop.shard();
+    }
+
+    DeliveryContext context() {
+        return loop.context();
+    }
+
+    LookaheadMemory memory() {
+        return loop.memory();
+    }
+
+    VisibleRecords visible() {
+        return visible;
+    }
+
+    /// Null if the group consumes the topic itself.
+    @Nullable
+    HeaderFilter filter() {
+        return view == null ? null : view.filter();
+    }
+
+    /// The name of the topic or view that the group consumes.
+    String topic() {
+        return view == null ? partition.topic() : view.name();
+    }
+
+    /// Whether the view that the group consumes was deleted.
+    boolean isDeleted() {
+        return view != null && shard().image().view(view.id()).isEmpty();
+    }
+
+    /// They may change at any time.
+    DeliverySettings settings() {
+        return loop.settings().of(key.group(), partition.topic());
+    }
+
+    DeliveryMetrics.Counters counters() {
+        return loop.metrics().of(key.group(), topic());
+    }
+
+    /// One past the last offset that the group may get.
+    long endOffset() {
+        return settings().isReadCommitted() ? partition.lastStableOffset() : partition.highWatermark();
+    }
+
+    /// Whether many offsets may have no record for the group.
+    boolean hasGaps() {
+        return view != null
+                || context()
+                        .configs()
+                        .topicValues(shard().image(), partition.topic())
+                        .get(TopicSettings.DELIVERY_DELAY)
+                        .equals("on");
+    }
+
+    /// Whether there may be a record for the group from `offset` on.
+    boolean hasRecordsFrom(long offset) {
+        long end = endOffset();
+        return offset < end && !visible.isNothingBetween(offset, end);
+    }
+}

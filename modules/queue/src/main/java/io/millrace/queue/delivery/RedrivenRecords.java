@@ -1,0 +1,110 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.model.Promise;
+import io.millrace.model.record.AddressedRecords;
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.BatchParser;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.model.record.TransactionMarker;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Turns the batches that redrives have written into ordinary batches for one share group. Left out are aborted
+/// batches, records for other groups, and records that the group's view does not show.
+final class RedrivenRecords {
+    private static final Logger LOG = LoggerFactory.getLogger(RedrivenRecords.class);
+
+    /// What a member gets at a batch whose transaction is open, or follows an open transaction.
+    static final AcquireResult UNDECIDED = new AcquireResult.Nothing(100_000_000);
+
+    /// When to try again if the file threads are busy.
+    private static final long RETRY_DELAY_NS = 20_000_000;
+
+    /// No further batch is converted when the result has this size.
+    private static final int ENOUGH_BYTES = 512 << 10;
+
+    private static final VisibleRecords.Result CORRUPT =
+            new VisibleRecords.Missing(new AcquireResult.Refused(Errors.CORRUPT_MESSAGE));
+    private static final VisibleRecords.Result LATER =
+            new VisibleRecords.Missing(new AcquireResult.Nothing(RETRY_DELAY_NS));
+
+    private final DeliverySource source;
+    private final SliceReader slices;
+
+    RedrivenRecords(DeliverySource source, SliceReader slices) {
+        this.source = source;
+        this.slices = slices;
+    }
+
+    /// Reads the redriven batches from `offset` on, as far as their transactions have ended.
+    Promise<VisibleRecords.Result> read(long offset, int maxBytes) {
+        return slices.readCommitted(offset, Math.min(maxBytes, ENOUGH_BYTES)).flatMap(read -> switch (read) {
+            case SliceReader.Result.Missing(var result) ->
+                Promise.completed(
+                        new VisibleRecords.Missing(result.equals(AcquireResult.NOTHING) ? UNDECIDED : result));
+            case SliceReader.Result.Found(var slice) -> {
+                var batches = new VisibleRecords.InFile(slice);
+                var converting = source.context().coldReads().run(source.shard(), () -> convert(batches), CORRUPT);
+                yield converting.orElseGet(() -> Promise.completed(LATER)).map(result -> {
+                    batches.release();
+                    return result;
+                });
+            }
+        });
+    }
+
+    /// Runs on a file thread.
+    private VisibleRecords.Result convert(VisibleRecords.InFile batches) {
+        var out = new ByteArrayOutputStream();
+        try {
+            for (var batch : batches.readAll()) {
+                if (!batch.isRedriven() || out.size() >= ENOUGH_BYTES) break;
+                var flaw = BatchParser.validateStored(batch);
+                if (!flaw.isEmpty()) throw new IOException("corrupt batch: " + flaw);
+                write(batch, batches.isAborted(batch) ? List.of() : visibleRecords(batch), out);
+            }
+        } catch (IOException | MalformedRecords e) {
+            LOG.warn("partition {}: records that were sent back cannot be read", source.partition(), e);
+            if (out.size() == 0) return CORRUPT;
+        }
+        return out.size() == 0 ? LATER : new VisibleRecords.InMemory(ByteBuffer.wrap(out.toByteArray()));
+    }
+
+    private List<LogRecord> visibleRecords(RecordBatch batch) throws MalformedRecords {
+        var filter = source.filter();
+        var records = new ArrayList<LogRecord>();
+        source.context().reader().read(batch, stored -> {
+            var record = batch.isControl()
+                    ? AddressedRecords.unwrap(stored, source.key().group())
+                    : stored;
+            if (record != null && (filter == null || filter.matches(record.headers()))) records.add(record.copy());
+        });
+        return records;
+    }
+
+    /// Writes a batch for each run of consecutive records, and a control batch if the last offsets have none.
+    private static void write(RecordBatch original, List<LogRecord> records, ByteArrayOutputStream out) {
+        for (int index = 0; index < records.size(); ) {
+            long offset = records.get(index).offset();
+            var builder = new BatchBuilder().startingAt(offset, original.partitionLeaderEpoch());
+            while (index < records.size() && records.get(index).offset() == offset++) builder.add(records.get(index++));
+            write(builder.build(), out);
+        }
+        if (!records.isEmpty() && records.getLast().offset() == original.lastOffset()) return;
+        var end = TransactionMarker.ofNoTransaction(original.maxTimestampMs());
+        end.setBaseOffsetAndEpoch(original.lastOffset(), original.partitionLeaderEpoch());
+        write(end.bytes(), out);
+    }
+
+    private static void write(ByteBuffer batch, ByteArrayOutputStream out) {
+        out.write(batch.array(), batch.arrayOffset() + batch.position(), batch.remaining());
+    }
+}

@@ -1,0 +1,103 @@
+package io.millrace.queue.delivery;
+
+import io.millrace.model.Promise;
+import io.millrace.net.Loop;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/// The fetches that wait for a partition of a share group. Belongs to the loop of the partition.
+final class WaitingFetches {
+    /// For how long a lease waits for its turn.
+    private static final long MAX_TURN_WAIT_NS = 2_000_000_000;
+
+    private final DeliverySource source;
+    private final Runnable onPartitionChanged;
+    private final Runnable partitionListener = this::onChanged;
+
+    /// Wait for records, in the order of their arrival. Each is notified once.
+    private final Set<Runnable> waiting = new LinkedHashSet<>();
+
+    /// Wait until the state is read, or the read of another member is done.
+    private final Map<Promise<Boolean>, Loop.Timer> turns = new LinkedHashMap<>();
+
+    private boolean isListening;
+    private boolean isGivingTurns;
+
+    /// @param onPartitionChanged runs while fetches wait, when there are new records or another leader
+    WaitingFetches(DeliverySource source, Runnable onPartitionChanged) {
+        this.source = source;
+        this.onPartitionChanged = onPartitionChanged;
+    }
+
+    void add(Runnable listener) {
+        waiting.add(listener);
+        listen();
+    }
+
+    /// Returns false if it was notified already.
+    boolean remove(Runnable listener) {
+        return waiting.remove(listener);
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    private void listen() {
+        if (isListening || waiting.isEmpty()) return;
+        isListening = true;
+        source.partition().addListener(source.visible().reader(), partitionListener);
+    }
+
+    private void onChanged() {
+        isListening = false;
+        onPartitionChanged.run();
+        listen();
+    }
+
+    /// Notifies the fetch that has waited longest.
+    void notifyFirst() {
+        var first = waiting.iterator().next();
+        waiting.remove(first);
+        first.run();
+    }
+
+    void notifyEach() {
+        var all = List.copyOf(waiting);
+        waiting.clear();
+        all.forEach(Runnable::run);
+    }
+
+    /// Completes with true when [#giveTurns] gets to it, or with false after some time.
+    Promise<Boolean> awaitTurn() {
+        var turn = new Promise<Boolean>();
+        turns.put(turn, source.shard().loop().schedule(MAX_TURN_WAIT_NS, () -> {
+            turns.remove(turn);
+            turn.complete(false);
+        }));
+        return turn;
+    }
+
+    /// Lets those that wait for their turn go on, one after the other, while `isFree` says so.
+    void giveTurns(BooleanSupplier isFree) {
+        if (isGivingTurns) return;
+        isGivingTurns = true;
+        for (int left = turns.size(); left > 0 && isFree.getAsBoolean(); left--) {
+            var next = turns.keySet().iterator().next();
+            Objects.requireNonNull(turns.remove(next)).cancel();
+            next.complete(true);
+        }
+        isGivingTurns = false;
+    }
+
+    void close() {
+        source.partition().removeListener(partitionListener);
+        giveTurns(() -> true);
+        notifyEach();
+    }
+}
