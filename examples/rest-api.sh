@@ -44,6 +44,7 @@ request POST topics --data '{"name": "'"$topic"'", "num_partitions": 2, "config"
 request PATCH "topics/$topic" --data '{"num_partitions": 3, "config": {"retention.ms": null}}'
 request GET topics
 request GET "topics/$topic"
+request POST partitions/recover --data '{"topic": "'"$topic"'", "partition": 0}' # it has a leader, so nothing changes
 
 echo
 echo '# Write messages: one, several, and bytes such as those of a file'
