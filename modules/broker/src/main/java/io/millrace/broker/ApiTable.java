@@ -171,7 +171,7 @@ public final class ApiTable {
                         context.delayedQueries()));
         register(ApiKeys.METADATA, 0, 13, new RedriveCheckHandler(new MetadataHandler(context.topicCreator()), rules));
         register(ApiKeys.OFFSET_COMMIT, 2, 10, new OffsetCommitHandler(groups));
-        register(ApiKeys.OFFSET_FETCH, 1, 10, new OffsetFetchHandler(groups));
+        register(ApiKeys.OFFSET_FETCH, 1, 10, new OffsetFetchHandler(groups, groups.partitionStarts()));
         register(ApiKeys.FIND_COORDINATOR, 0, 6, new FindCoordinatorHandler(context.topicCreator()));
         register(ApiKeys.JOIN_GROUP, 0, 9, new JoinGroupHandler(groups, context.newIds()));
         register(ApiKeys.HEARTBEAT, 0, 4, new HeartbeatHandler(groups));

@@ -2,6 +2,8 @@ package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.cli.CliRun;
+import io.millrace.cli.command.ExitCode;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +41,7 @@ class ConsumedRecordsScenario {
         }
     }
 
+    /// With the default of `auto.offset.reset`, which is `latest`.
     private static KafkaConsumer<String, String> consumer(
             String bootstrap, String group, String topic, String protocol) {
         var settings = Map.<String, Object>of(
@@ -48,8 +51,6 @@ class ConsumedRecordsScenario {
                 group,
                 "group.protocol",
                 protocol,
-                "auto.offset.reset",
-                "earliest",
                 "enable.auto.commit",
                 "false",
                 "max.poll.records",
@@ -113,7 +114,27 @@ class ConsumedRecordsScenario {
                 member.commitSync();
             }
             Await.until("all records deleted", () -> remaining(broker.bootstrap(), topic) == 0);
+            otherClientsBeginAtTheFirstRecord(broker);
         }
+    }
+
+    /// The group of the command line reads a view, and would begin at the end.
+    private static void otherClientsBeginAtTheFirstRecord(BrokerProcess broker) {
+        var topic = TestTopics.create(broker, "mails", 1, Map.of(CONSUMERS, "web,shell"));
+        millrace(broker, "topic", "view", "create", "urgent", "--from", topic, "--where", "EXISTS urgent");
+        millrace(broker, "produce", topic, "first", "--header", "urgent=yes");
+
+        var http = HttpApi.of(broker);
+        var messages = http.get("topics/" + topic + "/messages?group_id=web&member_id=one&offset=latest&timeout=10000");
+        assertEquals("first", messages.at("/messages/0/value").asText());
+        assertEquals(0, http.get("consumer-groups/web/offsets").at("/offsets").size());
+        assertEquals(List.of("first"), millrace(broker, "consume", "urgent", "--group", "shell", "--from", "latest"));
+    }
+
+    private static List<String> millrace(BrokerProcess broker, String... words) {
+        return CliRun.at(broker.bootstrap(), new byte[0], words)
+                .exits(ExitCode.OK)
+                .lines();
     }
 
     /// `billing` has consumed everything, and `audit` half, when the nodes that know that are killed.

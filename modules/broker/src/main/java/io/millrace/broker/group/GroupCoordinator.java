@@ -81,7 +81,12 @@ public final class GroupCoordinator
 
     /// The ends of partitions, from which the lag of groups is computed.
     public PartitionEnds partitionEnds() {
-        return new RemotePartitionEnds(clients::of);
+        return new RemotePartitionEnds(clients::of, RemotePartitionEnds.LATEST);
+    }
+
+    /// The first offsets of partitions, at which the groups of `retention.consumers` begin.
+    public PartitionEnds partitionStarts() {
+        return new RemotePartitionEnds(clients::of, RemotePartitionEnds.EARLIEST);
     }
 
     /// Starts and stops coordinators according to the partitions that this node leads, and deletes the committed

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If the client requires stable offsets, those that an open transaction may change are refused with the retriable
 /// error `UNSTABLE_OFFSET_COMMIT`.
+///
+/// Consumers name their partitions, and may get [FirstOffsets]. Tools ask for all offsets, and get only what is
+/// committed.
 public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
 
     /// From this version on the response has an error code for the whole group.
@@ -56,8 +59,11 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
     }
 
     private final GroupCommandRouter groups;
+    private final FirstOffsets firstOffsets;
 
-    public OffsetFetchHandler(GroupCommandRouter groups) {
+    /// @param starts finds the first offsets of partitions
+    public OffsetFetchHandler(GroupCommandRouter groups, PartitionEnds starts) {
+        this.firstOffsets = new FirstOffsets(starts);
         this.groups = groups;
     }
 
@@ -99,7 +105,9 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
                         group.groupId(),
                         token -> new FetchOffsets(token, group.groupId(), member, topics))
                 .map(result ->
-                        response(context, image, group, fetched -> partition(context, fetched, requireStable), result));
+                        response(context, image, group, fetched -> partition(context, fetched, requireStable), result))
+                .flatMap(response ->
+                        topics == null ? Promise.completed(response) : firstOffsets.fillIn(context, response));
     }
 
     /// Leaves out topics with an unknown id: the coordinator knows topics by name.

@@ -7,13 +7,14 @@ import java.util.Collection;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Finds the high watermarks of partitions, also those of views, whichever nodes lead them.
+/// Finds one end of partitions, also of those of views, whichever nodes lead them: the high watermark, unless the
+/// instance is for the start of the log.
 public interface PartitionEnds {
 
     /// The end of one partition.
     ///
     /// @param code   `NONE` if it is known
-    /// @param offset its high watermark; -1 if unknown
+    /// @param offset -1 if unknown
     record End(Errors code, long offset) {
 
         static End unknown(Errors code) {

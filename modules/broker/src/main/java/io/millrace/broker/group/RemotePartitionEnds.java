@@ -26,12 +26,18 @@ final class RemotePartitionEnds implements PartitionEnds {
 
     private static final int VERSION = 7;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final long LATEST = -1;
+    /// The times that stand for the high watermark and for the start of the log.
+    static final long LATEST = -1;
+
+    static final long EARLIEST = -2;
 
     private final Function<Shard, BrokerClients> clients;
+    private final long time;
 
     /// @param clients returns the clients of a shard's event loop
-    RemotePartitionEnds(Function<Shard, BrokerClients> clients) {
+    /// @param time    [#LATEST] or [#EARLIEST]
+    RemotePartitionEnds(Function<Shard, BrokerClients> clients, long time) {
+        this.time = time;
         this.clients = clients;
     }
 
@@ -75,7 +81,7 @@ final class RemotePartitionEnds implements PartitionEnds {
                 });
     }
 
-    private static ListOffsetsRequestData request(Map<String, List<PartitionId>> byName) {
+    private ListOffsetsRequestData request(Map<String, List<PartitionId>> byName) {
         var request = new ListOffsetsRequestData().setReplicaId(-1);
         byName.forEach((name, ids) -> request.topics()
                 .add(new ListOffsetsTopic()
@@ -83,7 +89,7 @@ final class RemotePartitionEnds implements PartitionEnds {
                         .setPartitions(ids.stream()
                                 .map(id -> new ListOffsetsPartition()
                                         .setPartitionIndex(id.index())
-                                        .setTimestamp(LATEST))
+                                        .setTimestamp(time))
                                 .toList())));
         return request;
     }

@@ -152,7 +152,7 @@ class ConsumerGroupHandlersTest {
         assertEquals(Errors.UNSUPPORTED_VERSION, committed(handler, 8, commit));
         assertEquals(Errors.STALE_MEMBER_EPOCH, committed(handler, 9, commit.setGenerationIdOrMemberEpoch(epoch + 1)));
 
-        var fetch = new OffsetFetchHandler(shard);
+        var fetch = new OffsetFetchHandler(shard, FirstOffsetsTest.NO_LOOKUPS);
         var group = new OffsetFetchRequestGroup().setGroupId("g").setTopics(null);
         var request = new OffsetFetchRequestData().setGroups(List.of(group));
         assertEquals(1, send(fetch, 9, request).groups().getFirst().topics().size());

@@ -127,7 +127,7 @@ class GroupErrorsTest {
         send(
                 ApiKeys.OFFSET_FETCH,
                 7,
-                new OffsetFetchHandler(groups),
+                new OffsetFetchHandler(groups, FirstOffsetsTest.NO_LOOKUPS),
                 new OffsetFetchRequestData().setGroupId("g").setTopics(null));
         send(ApiKeys.LIST_GROUPS, 5, new ListGroupsHandler(groups), new ListGroupsRequestData());
         for (var api : List.of(ApiKeys.HEARTBEAT, ApiKeys.OFFSET_FETCH, ApiKeys.LIST_GROUPS)) {

@@ -142,7 +142,8 @@ class GroupTransactionsTest {
                 .setRequireStable(onlyStable)
                 .setGroups(
                         List.of(new OffsetFetchRequestGroup().setGroupId(GROUP).setTopics(List.of(topic))));
-        return new OffsetFetchHandler(groups).handle(requestContext(ApiKeys.OFFSET_FETCH, 9), request);
+        return new OffsetFetchHandler(groups, FirstOffsetsTest.NO_LOOKUPS)
+                .handle(requestContext(ApiKeys.OFFSET_FETCH, 9), request);
     }
 
     private static String offsetOrError(Promise<OffsetFetchResponseData> response) {

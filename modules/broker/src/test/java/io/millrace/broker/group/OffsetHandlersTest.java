@@ -25,7 +25,7 @@ class OffsetHandlersTest {
 
     private final InMemoryGroupCoordinator shard = new InMemoryGroupCoordinator();
     private final OffsetCommitHandler commit = new OffsetCommitHandler(shard);
-    private final OffsetFetchHandler fetch = new OffsetFetchHandler(shard);
+    private final OffsetFetchHandler fetch = new OffsetFetchHandler(shard, FirstOffsetsTest.NO_LOOKUPS);
     private final OffsetDeleteHandler delete = new OffsetDeleteHandler(shard);
 
     private static OffsetCommitRequestData committing(long offset) {

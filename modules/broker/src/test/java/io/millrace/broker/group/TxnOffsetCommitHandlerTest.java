@@ -68,7 +68,7 @@ class TxnOffsetCommitHandlerTest {
     private OffsetFetchResponsePartitions fetched(boolean onlyStable) {
         var group = new OffsetFetchRequestGroup().setGroupId("g").setTopics(null);
         var request = new OffsetFetchRequestData().setRequireStable(onlyStable).setGroups(List.of(group));
-        var topics = send(new OffsetFetchHandler(shard), 9, request)
+        var topics = send(new OffsetFetchHandler(shard, FirstOffsetsTest.NO_LOOKUPS), 9, request)
                 .groups()
                 .getFirst()
                 .topics();
@@ -105,7 +105,8 @@ class TxnOffsetCommitHandlerTest {
                 .setRequireStable(true)
                 .setTopics(
                         List.of(new OffsetFetchRequestTopic().setName("orders").setPartitionIndexes(List.of(0))));
-        var topics = send(new OffsetFetchHandler(shard), 7, old).topics();
+        var topics = send(new OffsetFetchHandler(shard, FirstOffsetsTest.NO_LOOKUPS), 7, old)
+                .topics();
         assertEquals(
                 Errors.UNSTABLE_OFFSET_COMMIT.code(),
                 topics.getFirst().partitions().getFirst().errorCode());

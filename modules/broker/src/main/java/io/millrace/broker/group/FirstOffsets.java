@@ -1,0 +1,85 @@
+package io.millrace.broker.group;
+
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.request.RequestContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the consumer groups that `retention.consumers` names begin at the first record of a partition.
+///
+/// A client without a valid offset goes where its `auto.offset.reset` says, by default to the end. It then commits
+/// that offset, and the records before it would be deleted as consumed. So the client gets the first offset
+/// instead, which is not committed.
+final class FirstOffsets {
+    private final PartitionEnds starts;
+
+    /// @param starts finds the first offsets of partitions
+    FirstOffsets(PartitionEnds starts) {
+        this.starts = starts;
+    }
+
+    /// Changes the offsets in a response that are missing, or before the start of their log. If a missing offset
+    /// cannot be found, the response gets an error after which all clients ask again.
+    Promise<OffsetFetchResponseGroup> fillIn(RequestContext context, OffsetFetchResponseGroup response) {
+        if (response.errorCode() != Errors.NONE.code()) return Promise.completed(response);
+        var kept = keptPartitions(context.image(), response);
+        if (kept.isEmpty()) return Promise.completed(response);
+        return starts.find(context.shard(), kept.keySet()).map(found -> {
+            boolean isKnown = true;
+            for (var entry : kept.entrySet())
+                for (var partition : entry.getValue()) isKnown &= raise(partition, found.get(entry.getKey()));
+            return isKnown
+                    ? response
+                    : response.setErrorCode(context.countError(Errors.COORDINATOR_LOAD_IN_PROGRESS)
+                            .code());
+        });
+    }
+
+    /// Returns whether the partition has an offset now.
+    private static boolean raise(OffsetFetchResponsePartitions partition, PartitionEnds.@Nullable End start) {
+        if (start != null && start.code() == Errors.NONE && partition.committedOffset() < start.offset())
+            partition.setCommittedOffset(start.offset()).setCommittedLeaderEpoch(-1);
+        return partition.committedOffset() >= 0;
+    }
+
+    /// The partitions of the response whose records are kept for its group. A request may name a partition twice.
+    private static Map<PartitionId, List<OffsetFetchResponsePartitions>> keptPartitions(
+            ClusterImage image, OffsetFetchResponseGroup response) {
+        var kept = new LinkedHashMap<PartitionId, List<OffsetFetchResponsePartitions>>();
+        for (var fetched : response.topics()) {
+            var topic = image.readableTopic(fetched.topicId())
+                    .or(() -> image.readableTopic(fetched.name()))
+                    .orElse(null);
+            if (topic == null || !isKeptFor(response.groupId(), topic, image)) continue;
+            for (var partition : fetched.partitions()) {
+                int index = partition.partitionIndex();
+                if (partition.errorCode() == Errors.NONE.code()
+                        && topic.partition(index).isPresent())
+                    kept.computeIfAbsent(new PartitionId(topic.id(), index), _ -> new ArrayList<>())
+                            .add(partition);
+            }
+        }
+        return kept;
+    }
+
+    /// @param topic may be a view
+    private static boolean isKeptFor(String group, Topic topic, ClusterImage image) {
+        var setting = TopicSettings.RETENTION_CONSUMERS;
+        return image.topic(image.sourceId(topic.id()))
+                .map(source -> image.config(ConfigResource.topic(source.name())).get(setting.name()))
+                .map(setting::parse)
+                .filter(groups -> groups.contains(group) || groups.contains(TopicSettings.ALL_CONSUMERS))
+                .isPresent();
+    }
+}
