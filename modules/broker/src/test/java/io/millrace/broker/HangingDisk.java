@@ -23,6 +23,9 @@ public final class HangingDisk implements Disk {
     /// Whether appends fail because the disk is full.
     public boolean isFull;
 
+    /// Whether less than the reserve is free.
+    public boolean isNearlyFull;
+
     /// Makes all files in `directory` hang until [#resume].
     public void hang(Path directory) {
         hanging = directory;
@@ -99,7 +102,7 @@ public final class HangingDisk implements Disk {
 
     @Override
     public long freeBytes(Path path) throws IOException {
-        return real.freeBytes(path);
+        return isNearlyFull ? -1 : real.freeBytes(path);
     }
 
     @Override

@@ -28,8 +28,17 @@ public final class DelayCommandSteps {
                 .out()
                 .contains("will not be delivered"));
         countListAndPurge(topic);
+        cancelDespiteSchemas(topic);
 
-        var plain = operator.topic("plain", 1);
+        var plain = operator.topic("plain", 1, "--config", "schema.validation=id");
+        assertTrue(operator.run("produce", plain, "unchecked", "--key", "7", "--header", "deliver-cancel=x")
+                .exits(ExitCode.FAILED)
+                .err()
+                .contains("schema id"));
+        assertTrue(operator.run("produce", topic, "later", "--at", "1800000000")
+                .exits(ExitCode.USAGE)
+                .err()
+                .contains("looks like seconds"));
         assertEquals(
                 "",
                 operator.run("produce", plain, "later", "--at", "2999-01-31T18:00:00Z")
@@ -54,6 +63,18 @@ public final class DelayCommandSteps {
         operator.run("topic", "delayed", "purge", topic).exits(ExitCode.USAGE);
         assertTrue(delayed("purge", topic, "--yes").startsWith("purged 2 delayed records"));
         assertTrue(delayed("count", topic, "--json").contains("\"records\":0,\"nextDue\":null"));
+    }
+
+    private void cancelDespiteSchemas(String topic) {
+        operator.run("produce", topic, "later", "--key", "7", "--delay", "1h").exits(ExitCode.OK);
+        operator.run("topic", "alter", topic, "--config", "schema.validation=full")
+                .exits(ExitCode.OK);
+        operator.run("produce", topic, "unchecked", "--delay", "1h").exits(ExitCode.FAILED);
+        operator.run("topic", "cancel-delayed", topic, "--key", "7", "--hex").exits(ExitCode.USAGE);
+        operator.run("topic", "cancel-delayed", topic, "--key", "37", "--hex").exits(ExitCode.OK);
+        assertTrue(delayed("count", topic, "--json").contains("\"records\":0,"));
+        operator.run("topic", "alter", topic, "--config", "schema.validation=off")
+                .exits(ExitCode.OK);
     }
 
     private String delayed(String... words) {

@@ -136,7 +136,7 @@ public final class TopicSettings {
     /// For how long records are delivered to share groups. Not a Kafka setting.
     public static final ConfigKey<Duration> DELIVERY_TTL = ConfigKey.ofMillis("delivery.ttl.ms", Duration.ofMillis(-1))
             .allow(v -> v.toMillis() >= -1, "-1 (records do not expire), or 0 or more milliseconds")
-            .doc("For how long after its timestamp a record is delivered to share groups. The header expire-after of a"
+            .doc("For how long after its arrival a record is delivered to share groups. The header expire-after of a"
                     + " record, such as 30s or 2h, replaces it. With 0, only records with that header expire.");
 
     /// Whether the records of producers must have schemas. Not a Kafka setting.

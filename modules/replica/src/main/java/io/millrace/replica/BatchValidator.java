@@ -5,11 +5,13 @@ import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.BatchDecompressor.RecordsTooLarge;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.BatchSelections;
+import io.millrace.model.record.Cancellations;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordSchemas;
 import io.millrace.model.record.RecordSelector;
+import io.millrace.model.record.TimeToLive;
 import io.millrace.replica.AppendResult.Refused;
 import io.millrace.replica.TopicConfig.SchemaValidation;
 import java.nio.ByteBuffer;
@@ -96,7 +98,10 @@ public final class BatchValidator {
 
     private Result validate(
             RecordBatch batch, TopicConfig config, RecordValidator records, List<HeaderFilter> filters) {
-        if (batch.sizeBytes() > config.maxMessageBytes()) return tooLarge(batch, config);
+        if (batch.sizeBytes() > config.maxMessageBytes()) {
+            var refusal = tooLarge(batch, config);
+            return Cancellations.isSmall(batch) ? unlessCancellations(refusal, batch, config) : refusal;
+        }
         if (batch.isControl()) return new Invalid(Errors.INVALID_RECORD, "clients may not write control batches");
         if (batch.baseOffset() != 0) {
             return new Invalid(
@@ -105,8 +110,7 @@ public final class BatchValidator {
         if (config.schemaValidation() != SchemaValidation.OFF) return new Unfinished(batch, true);
         if (isLong(batch, config)) return new Unfinished(batch, false);
         try {
-            int maxBytes = Math.min(MAX_DECOMPRESSED_ON_LOOP, config.maxDecompressedBytes());
-            return finish(batch, config, records, maxBytes, filters);
+            return finish(batch, config, records, true, filters);
         } catch (RecordsTooLarge e) {
             return new Unfinished(batch, false);
         }
@@ -115,11 +119,14 @@ public final class BatchValidator {
     /// Whether validating the records may block an event loop for too long.
     private static boolean isLong(RecordBatch batch, TopicConfig config) {
         if (needsRecompression(batch, config) && batch.sizeBytes() > MAX_RECOMPRESSED_ON_LOOP) return true;
-        if (config.allowsDelays() && (batch.isCompressed() || batch.sizeBytes() > MAX_RECOMPRESSED_ON_LOOP))
-            return true;
+        if (config.allowsDelays() && isLongToRewrite(batch)) return true;
         if (!config.validatesRecords()) return false;
         return batch.recordCount() > MAX_RECORDS_ON_LOOP
                 || (batch.isCompressed() && batch.sizeBytes() > MAX_DECOMPRESSED_ON_LOOP / 4);
+    }
+
+    private static boolean isLongToRewrite(RecordBatch batch) {
+        return batch.isCompressed() || batch.sizeBytes() > MAX_RECOMPRESSED_ON_LOOP;
     }
 
     private static boolean needsRecompression(RecordBatch batch, TopicConfig config) {
@@ -131,15 +138,14 @@ public final class BatchValidator {
         var result = finishWithoutSchemas(batch, config, filters);
         var validation = config.schemaValidation();
         return result instanceof Valid valid && validation != SchemaValidation.OFF
-                ? SchemaValidator.validate(
-                        batch, valid, codecs.reader(), schemas, topic, validation == SchemaValidation.FULL)
+                ? SchemaValidator.validate(batch, valid, codecs.reader(), schemas, topic, config)
                 : result;
     }
 
     private Result finishWithoutSchemas(RecordBatch batch, TopicConfig config, List<HeaderFilter> filters) {
         var scanner = codecs.scanners().take();
         try {
-            return finish(batch, config, new RecordValidator(scanner), config.maxDecompressedBytes(), filters);
+            return finish(batch, config, new RecordValidator(scanner), false, filters);
         } catch (RecordsTooLarge e) {
             // producers then split the batch
             return new Invalid(Errors.MESSAGE_TOO_LARGE, String.valueOf(e.getMessage()));
@@ -149,8 +155,13 @@ public final class BatchValidator {
     }
 
     private Result finish(
-            RecordBatch batch, TopicConfig config, RecordValidator records, int maxBytes, List<HeaderFilter> filters)
+            RecordBatch batch,
+            TopicConfig config,
+            RecordValidator records,
+            boolean isOnLoop,
+            List<HeaderFilter> filters)
             throws RecordsTooLarge {
+        int maxBytes = Math.min(isOnLoop ? MAX_DECOMPRESSED_ON_LOOP : Integer.MAX_VALUE, config.maxDecompressedBytes());
         var selectors = filters.isEmpty()
                 ? List.<RecordSelector>of()
                 : filters.stream().map(RecordSelector::new).toList();
@@ -169,7 +180,24 @@ public final class BatchValidator {
             }
             case RecordValidator.Unknown() -> validateHeaderTime(batch, config, nowMs);
         };
+        if (result instanceof Invalid invalid) return unlessCancellations(invalid, batch, config);
+        boolean isOnTime = findings instanceof RecordValidator.Acceptable
+                && records.areAllNear(nowMs, TimeToLive.MIN_TOLERANCE_MS);
+        if (!isOnTime && result instanceof Valid valid && ArrivalTimes.applyTo(batch, config)) {
+            if (isOnLoop && isLongToRewrite(valid.batch())) return new Unfinished(batch, false);
+            result = ArrivalTimes.add(valid, config, codecs, nowMs);
+        }
         return result instanceof Valid valid ? extensions.withhold(valid, config, nowMs) : result;
+    }
+
+    /// Consumers never get a cancellation, so the limits of the topic for timestamps and sizes do not apply to it.
+    private Result unlessCancellations(Invalid invalid, RecordBatch batch, TopicConfig config) {
+        var code = invalid.refusal().code();
+        boolean isExempt = (code == Errors.INVALID_TIMESTAMP || code == Errors.MESSAGE_TOO_LARGE)
+                && config.allowsDelays()
+                && batch.baseOffset() == 0
+                && Cancellations.fill(batch, 0, codecs.reader());
+        return isExempt ? extensions.withhold(new Valid(batch), config, clock.wallMs()) : invalid;
     }
 
     private static BatchSelections selections(

@@ -166,8 +166,17 @@ final class PartitionAppender implements PartitionExtension.Host {
     public boolean canAppend(RecordBatch batch, AppendOptions options) {
         return log.producers().check(batch) instanceof ProducerStateTable.Check.Fresh
                 && lowestSequences.mayBeNext(batch)
-                && log.takesRecords()
-                && replication.diskQuotaRefusal(partition, options) == null;
+                && hasSpace(batch, options)
+                && quotaRefusal(batch, options) == null;
+    }
+
+    private boolean hasSpace(RecordBatch batch, AppendOptions options) {
+        return log.takesRecords() || (log.takesInternalRecords() && extensions.onlyDeletes(batch, options));
+    }
+
+    private @Nullable Refused quotaRefusal(RecordBatch batch, AppendOptions options) {
+        var refusal = replication.diskQuotaRefusal(partition, options);
+        return refusal == null || extensions.onlyDeletes(batch, options) ? null : refusal;
     }
 
     @Override
@@ -181,12 +190,12 @@ final class PartitionAppender implements PartitionExtension.Host {
             case ProducerStateTable.Check.Fresh()
             when !lowestSequences.mayBeNext(batch) -> refuseFirstSequence(batch, release);
             case ProducerStateTable.Check.Fresh()
-            when !log.takesRecords() -> {
+            when !hasSpace(batch, options) -> {
                 expectRetry(batch);
                 yield refused(new Refused(Errors.KAFKA_STORAGE_ERROR, log.refusalReason()), release);
             }
             case ProducerStateTable.Check.Fresh() -> {
-                var overQuota = isStored ? null : replication.diskQuotaRefusal(partition, options);
+                var overQuota = isStored ? null : quotaRefusal(batch, options);
                 if (overQuota != null) yield refused(overQuota, release);
                 if (options.logEnd() >= 0 && options.logEnd() != log.endOffset())
                     yield refused(

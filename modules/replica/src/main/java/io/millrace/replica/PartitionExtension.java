@@ -83,6 +83,12 @@ public interface PartitionExtension {
         return null;
     }
 
+    /// Whether a batch only makes records go away. Then no disk quota refuses it, and it may use the reserve of
+    /// the disk. Called only for a batch that would be refused otherwise.
+    default boolean onlyDeletes(RecordBatch batch, AppendOptions options) {
+        return false;
+    }
+
     /// The leader has added a batch to the log.
     ///
     /// @param nowNs on the monotonic clock

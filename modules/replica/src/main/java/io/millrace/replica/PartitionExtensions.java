@@ -69,6 +69,12 @@ final class PartitionExtensions implements PartitionExtension {
     }
 
     @Override
+    public boolean onlyDeletes(RecordBatch batch, AppendOptions options) {
+        for (var extension : all) if (extension.onlyDeletes(batch, options)) return true;
+        return false;
+    }
+
+    @Override
     public void onAppend(RecordBatch batch, OffsetRange offsets, long nowNs) {
         for (var extension : all) extension.onAppend(batch, offsets, nowNs);
     }

@@ -38,6 +38,7 @@ final class RecordValidator implements RecordScanner.Visitor {
     private TopicConfig config = TopicConfig.DEFAULT;
     private long nowMs;
     private boolean isLogAppendTime;
+    private long minTimestampMs;
     private long maxTimestampMs;
     private boolean hasInvalidTimestamp;
 
@@ -52,6 +53,7 @@ final class RecordValidator implements RecordScanner.Visitor {
         this.config = config;
         this.nowMs = nowMs;
         isLogAppendTime = batch.isLogAppendTime();
+        minTimestampMs = Long.MAX_VALUE;
         maxTimestampMs = NO_TIMESTAMP;
         hasInvalidTimestamp = false;
         recordErrors.clear();
@@ -61,6 +63,11 @@ final class RecordValidator implements RecordScanner.Visitor {
             return new Unacceptable(Errors.INVALID_RECORD, String.valueOf(e.getMessage()), List.of());
         }
         return recordErrors.isEmpty() ? new Acceptable(maxTimestampMs) : invalidRecords();
+    }
+
+    /// Whether all timestamps of the last [Acceptable] batch are so close to a time.
+    boolean areAllNear(long timeMs, long toleranceMs) {
+        return minTimestampMs >= timeMs - toleranceMs && maxTimestampMs <= timeMs + toleranceMs;
     }
 
     private Unacceptable invalidRecords() {
@@ -78,6 +85,7 @@ final class RecordValidator implements RecordScanner.Visitor {
 
     @Override
     public void visit(int index, long timestampMs, boolean hasKey) {
+        if (timestampMs < minTimestampMs) minTimestampMs = timestampMs;
         if (timestampMs > maxTimestampMs) maxTimestampMs = timestampMs;
         if (config.isCompacted() && !hasKey) {
             addError(index, "the topic is compacted, so every record needs a key");

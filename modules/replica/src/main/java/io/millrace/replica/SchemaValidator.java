@@ -1,5 +1,6 @@
 package io.millrace.replica;
 
+import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
@@ -10,7 +11,9 @@ import io.millrace.replica.AppendResult.RecordError;
 import io.millrace.replica.AppendResult.Refused;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,25 +26,35 @@ final class SchemaValidator implements Consumer<LogRecord> {
     private final RecordSchemas schemas;
     private final String topic;
     private final boolean decodes;
+    private final boolean isCompacted;
+    /// The offsets of the cancellations that were taken out of the batch. The header alone does not make a record a
+    /// cancellation: on a topic without delays, consumers get the record.
+    private final Set<Long> cancellations;
+
     private final List<RecordError> errors = new ArrayList<>();
     private @Nullable String undecided;
     private int index;
 
-    private SchemaValidator(RecordSchemas schemas, String topic, boolean decodes) {
+    private SchemaValidator(RecordSchemas schemas, String topic, TopicConfig config, List<LogRecord> withheld) {
         this.schemas = schemas;
         this.topic = topic;
-        this.decodes = decodes;
+        this.decodes = config.schemaValidation() == TopicConfig.SchemaValidation.FULL;
+        this.isCompacted = config.isCompacted();
+        this.cancellations = withheld.stream()
+                .filter(DueTime::isCancellation)
+                .map(LogRecord::offset)
+                .collect(Collectors.toSet());
     }
 
-    /// Returns `valid` if all records have a schema and, if `decodes` is true, match it.
+    /// Returns `valid` if all records have a schema and, with `schema.validation=full`, match it.
     static BatchValidator.Result validate(
             RecordBatch batch,
             BatchValidator.Valid valid,
             RecordReader reader,
             RecordSchemas schemas,
             String topic,
-            boolean decodes) {
-        var validator = new SchemaValidator(schemas, topic, decodes);
+            TopicConfig config) {
+        var validator = new SchemaValidator(schemas, topic, config, valid.withheld());
         try {
             reader.read(batch, validator);
         } catch (MalformedRecords e) {
@@ -59,7 +72,7 @@ final class SchemaValidator implements Consumer<LogRecord> {
 
     @Override
     public void accept(LogRecord record) {
-        if (errors.size() < MAX_ERRORS && undecided == null) {
+        if (errors.size() < MAX_ERRORS && undecided == null && !deletes(record)) {
             switch (schemas.check(topic, record, decodes)) {
                 case Finding.Matching() -> {}
                 case Finding.Mismatched(var reason) -> errors.add(new RecordError(index, reason));
@@ -67,6 +80,11 @@ final class SchemaValidator implements Consumer<LogRecord> {
             }
         }
         index++;
+    }
+
+    /// Its key may be from a time before the topic had schemas, or from a schema that was deleted.
+    private boolean deletes(LogRecord record) {
+        return (isCompacted && record.value() == null) || cancellations.contains(record.offset());
     }
 
     private BatchValidator.Invalid invalid() {

@@ -21,6 +21,7 @@ import java.util.Map;
 /// @param maxDecompressedBytes the maximum decompressed size of a batch that the leader looks at
 /// @param delayMs           the default delay of records if producers may delay them, else [#NO_DELAYS]
 /// @param hadDelays         whether producers may have delayed records since the topic was created
+/// @param ttlMs             the value of `delivery.ttl.ms`
 /// @param schemaValidation  what the leader checks with the schemas of the records
 /// @param consumers         the groups whose consumption deletes records (`retention.consumers`); empty for
 ///                          none, and if the topic is compacted
@@ -37,6 +38,7 @@ public record TopicConfig(
         int maxDecompressedBytes,
         long delayMs,
         boolean hadDelays,
+        long ttlMs,
         SchemaValidation schemaValidation,
         List<String> consumers) {
 
@@ -77,6 +79,7 @@ public record TopicConfig(
                         ? values.get(TopicSettings.DELIVERY_DELAY_MS).toMillis()
                         : NO_DELAYS,
                 values.isSet(TopicSettings.DELIVERY_DELAY.name()),
+                values.get(TopicSettings.DELIVERY_TTL).toMillis(),
                 SchemaValidation.valueOf(
                         values.get(TopicSettings.SCHEMA_VALIDATION).toUpperCase(Locale.ROOT)),
                 isCompacted ? List.of() : values.get(TopicSettings.RETENTION_CONSUMERS));
@@ -100,6 +103,11 @@ public record TopicConfig(
                         .formatted(timestampMs, timestampMs - nowMs, timestampAfterMs)
                 : "timestamp %d is %d ms old; message.timestamp.before.max.ms is %d"
                         .formatted(timestampMs, nowMs - timestampMs, timestampBeforeMs);
+    }
+
+    /// The level at which the leader compresses records again that their producer has compressed with `codec`.
+    public static int defaultLevel(int codec) {
+        return level(CODECS.get(codec), ConfigValues.EMPTY);
     }
 
     private static int level(String codec, ConfigValues values) {

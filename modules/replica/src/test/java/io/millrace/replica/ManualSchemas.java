@@ -5,7 +5,6 @@ import io.millrace.model.record.RecordSchemas;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Objects;
 
 /// Schemas of a test: each value says what is found. Checks run when the test says so.
 final class ManualSchemas implements RecordSchemas {
@@ -32,9 +31,8 @@ final class ManualSchemas implements RecordSchemas {
 
     @Override
     public Finding check(String topic, LogRecord record, boolean decodes) {
-        var value = StandardCharsets.UTF_8
-                .decode(Objects.requireNonNull(record.value()).duplicate())
-                .toString();
+        if (record.value() == null) return new Finding.Mismatched("the key is wrong");
+        var value = StandardCharsets.UTF_8.decode(record.value().duplicate()).toString();
         return switch (value) {
             case "unknown" -> new Finding.Undecided("no connection");
             case "wrong" -> new Finding.Mismatched("the value is wrong");

@@ -19,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Topics with `schema.validation`.
 class SchemaValidationTest extends ReplicaTest {
@@ -72,6 +74,20 @@ class SchemaValidationTest extends ReplicaTest {
         fixture.schemas.runOne();
         endIteration();
         assertInstanceOf(Appended.class, result.value());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"compact, true", "delete, false"})
+    void theKeyOfATombstoneNeedsNoSchemaWhereItDeletes(String policy, boolean isAppended) {
+        var partition = fixture.orders();
+        fixture.configure("schema.validation", "full", "cleanup.policy", policy);
+        var bytes = new BatchBuilder()
+                .add(LogRecord.of(fixture.loop.wallMs(), ByteBuffer.allocate(1), null))
+                .build();
+        var result = partition.append(bytes, (short) 1, fixture.release(bytes));
+        fixture.schemas.runOne();
+        endIteration();
+        assertEquals(isAppended, result.value() instanceof Appended);
     }
 
     @Test

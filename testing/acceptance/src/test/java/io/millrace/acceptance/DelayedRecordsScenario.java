@@ -111,6 +111,9 @@ class DelayedRecordsScenario {
                     "POST",
                     topic + "/messages",
                     "{\"value\": \"%s\", \"headers\": {\"deliver-after\": \"%s\"}}".formatted(delay, delay));
+        var refusal = http.expect(
+                400, "POST", topic + "/messages", "{\"value\": 1, \"headers\": {\"deliver-at\": \"1800000000\"}}");
+        assertTrue(refusal.toString().contains("looks like seconds"), refusal::toString);
         var count = http.get(topic + "/delayed");
         assertEquals(2, count.get("messages").asInt());
 

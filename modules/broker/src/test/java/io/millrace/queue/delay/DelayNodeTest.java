@@ -9,10 +9,14 @@ import io.millrace.broker.TestRequests;
 import io.millrace.broker.admin.DelayedRecordsHandler;
 import io.millrace.broker.produce.ProduceHandler;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.delay.DelayedAnswer;
+import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
@@ -31,6 +35,7 @@ import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.rpc.BrokerClient;
+import io.millrace.wire.DelayedRecordsField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -107,6 +112,20 @@ abstract class DelayNodeTest {
 
     void setLevel(ClusterLevel level) {
         fixture.applyRecords(new FeatureLevelSet(ClusterLevel.FEATURE, level.number()));
+    }
+
+    /// Changes a setting of `orders`.
+    void configure(String name, String value) {
+        fixture.applyRecords(new ConfigSet(ConfigResource.topic("orders"), name, value));
+    }
+
+    DelayedAnswer ask(String topic, Uuid id, DelayedQuery query) {
+        var answer = delivery.queries()
+                .answer(
+                        fixture.shard(0),
+                        new DelayedRecordsField.Question(topic, id, DelayedRecordsField.ALL_LOGS, query));
+        fixture.runAll();
+        return answer.value();
     }
 
     @AfterEach

@@ -13,7 +13,6 @@ import io.millrace.model.delay.DelayedPosition;
 import io.millrace.model.delay.DelayedQuery;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
-import io.millrace.wire.DelayedRecordsField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,15 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counting, listing and purging the records that wait.
 class DelayedQueriesTest extends DelayNodeTest {
-    private DelayedAnswer ask(String topic, Uuid id, DelayedQuery query) {
-        var answer = delivery.queries()
-                .answer(
-                        fixture.shard(0),
-                        new DelayedRecordsField.Question(topic, id, DelayedRecordsField.ALL_LOGS, query));
-        fixture.runAll();
-        return answer.value();
-    }
-
     private DelayedAnswer ask(DelayedQuery query) {
         return ask("orders", BrokerFixture.ORDERS, query);
     }

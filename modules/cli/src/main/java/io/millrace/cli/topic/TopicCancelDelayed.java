@@ -12,6 +12,7 @@ import io.millrace.json.Json;
 import io.millrace.model.access.Operation;
 import io.millrace.model.record.DueTime;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +47,11 @@ final class TopicCancelDelayed extends AdminCommand {
     private String key = "";
 
     @Option(
+            names = "--hex",
+            description = "KEY is in hexadecimal digits: for keys that are no text, such as those with a schema.")
+    private boolean isHex;
+
+    @Option(
             names = "--partition",
             paramLabel = "N",
             description = "Only in this partition. May be repeated. Default: all.")
@@ -63,7 +69,7 @@ final class TopicCancelDelayed extends AdminCommand {
         try (var producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
             var results = new ArrayList<Future<RecordMetadata>>();
             for (var partition : chosen) {
-                var record = new ProducerRecord<>(name, partition.partition(), key.getBytes(UTF_8), new byte[0]);
+                var record = new ProducerRecord<>(name, partition.partition(), keyBytes(), new byte[0]);
                 record.headers().add(DueTime.CANCEL, new byte[0]);
                 results.add(producer.send(record));
             }
@@ -74,6 +80,15 @@ final class TopicCancelDelayed extends AdminCommand {
             out().println("records of %s with the key %s that are not due yet will not be delivered"
                     .formatted(name, key));
         return ExitCode.OK;
+    }
+
+    private byte[] keyBytes() throws CommandException {
+        try {
+            return isHex ? HexFormat.of().parseHex(key) : key.getBytes(UTF_8);
+        } catch (IllegalArgumentException _) {
+            throw CommandException.usage(
+                    "--key: '%s' is not pairs of hexadecimal digits, as --hex says".formatted(key));
+        }
     }
 
     private static List<Integer> numbers(Set<TopicPartition> chosen) {
@@ -96,5 +111,6 @@ final class TopicCancelDelayed extends AdminCommand {
     @Override
     public void validate() throws CommandException {
         if (key.isEmpty()) throw CommandException.usage("--key is empty");
+        keyBytes();
     }
 }

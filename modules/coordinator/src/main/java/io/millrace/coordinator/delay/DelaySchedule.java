@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 ///    does not know whether the batch was written sends the same batch again, and the topic recognizes it.
 public final class DelaySchedule {
 
+    /// For so long a batch is recognized if its producer sends it again.
+    public static final long RECOGNIZED_MS = ChunkIndex.KEPT_MS;
+
     /// How long to wait if there is no memory for records that are due.
     private static final long FULL_RETRY_MS = 10;
 

@@ -57,6 +57,12 @@ public sealed interface DueTime {
         }
         if (after != null && at != null) return new Invalid("it has both headers, " + AFTER + " and " + AT);
         if (at != null) {
+            var unit = wrongUnit(at, nowMs);
+            if (unit != null)
+                return new Invalid(
+                        ("the header %s is '%s', which looks like %s since 1970: write milliseconds, or a time such as"
+                                        + " 2027-01-31T18:00:00Z")
+                                .formatted(AT, at, unit));
             var timeMs = parseTime(at);
             return timeMs == null
                     ? new Invalid("the header %s is '%s', not a time such as 2027-01-31T18:00:00Z".formatted(AT, at))
@@ -86,6 +92,20 @@ public sealed interface DueTime {
         return value == null
                 ? ""
                 : StandardCharsets.UTF_8.decode(value.duplicate()).toString().strip();
+    }
+
+    /// The unit in which a number would be a time of these decades, unless that is milliseconds; else null.
+    private static @Nullable String wrongUnit(String text, long nowMs) {
+        boolean isNumber = !text.isEmpty() && text.chars().allMatch(c -> (c >= '0' && c <= '9') || c == '.');
+        if (!isNumber || text.equals(".") || text.indexOf('.') != text.lastIndexOf('.')) return null;
+        double ratio = Double.parseDouble(text) / nowMs;
+        if (isNearOne(ratio * 1e3)) return "seconds";
+        if (isNearOne(ratio / 1e3)) return "microseconds";
+        return isNearOne(ratio / 1e6) ? "nanoseconds" : null;
+    }
+
+    private static boolean isNearOne(double ratio) {
+        return ratio > 0.5 && ratio < 5;
     }
 
     /// Null if `text` is not a time.

@@ -8,6 +8,7 @@
 /// - [OneTimeProducers] are the producer ids of requests that may be repeated
 /// - [DueTime] reads the headers of records that are delivered later; [DelayProducers] are the producers that
 ///   write them to their topics then
+/// - [Cancellations] recognizes batches that only cancel such records; [TimeToLive] says when a record expires
 /// - [TransactionMarker] is the content of a control batch
 /// - [RecordScanner] checks the records of a batch without making objects of them
 /// - [RecordSelector] selects records by their headers on that occasion, and [Selection] is the result; a batch

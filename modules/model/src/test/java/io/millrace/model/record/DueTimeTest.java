@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class DueTimeTest {
@@ -36,6 +37,28 @@ class DueTimeTest {
         assertEquals(new DueTime.At(7), read(5, "deliver-at", "7"));
         var time = "2027-01-31T18:00:00+01:00";
         assertEquals(new DueTime.At(Instant.parse("2027-01-31T17:00:00Z").toEpochMilli()), read(5, "deliver-at", time));
+    }
+
+    @Test
+    void aTimeInAnotherUnitIsRefused() {
+        Map.of(
+                        "1800000060",
+                        "seconds",
+                        "1800000060.25",
+                        "seconds",
+                        "1700000000",
+                        "seconds",
+                        "1800000060000000",
+                        "microseconds",
+                        "1800000060000000000",
+                        "nanoseconds")
+                .forEach((time, unit) -> assertInvalid(
+                        "the header deliver-at is '" + time + "', which looks like " + unit
+                                + " since 1970: write milliseconds, or a time such as 2027-01-31T18:00:00Z",
+                        "deliver-at",
+                        time));
+        assertEquals(new DueTime.At(0), read(0, "deliver-at", "0"));
+        assertEquals(new DueTime.At(NOW - 1), read(0, "deliver-at", Long.toString(NOW - 1)));
     }
 
     @Test

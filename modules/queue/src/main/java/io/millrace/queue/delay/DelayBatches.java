@@ -1,6 +1,5 @@
 package io.millrace.queue.delay;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.coordinator.delay.DelayLogCodec;
 import io.millrace.coordinator.delay.DelayLogEntry;
 import io.millrace.model.Promise;
@@ -11,6 +10,7 @@ import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
+import io.millrace.replica.TopicConfig;
 import io.millrace.request.FileTaskRunner;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -57,20 +57,11 @@ final class DelayBatches {
     private ByteBuffer compress(ByteBuffer batch, int codec) {
         try {
             return codecs.compressor()
-                    .recompress(new RecordBatch(batch, 0), codec, defaultLevel(codec))
+                    .recompress(new RecordBatch(batch, 0), codec, TopicConfig.defaultLevel(codec))
                     .orElse(batch);
         } catch (MalformedRecords e) {
             LOG.error("delayed records cannot be compressed with codec {}", codec, e);
             return batch;
         }
-    }
-
-    private static int defaultLevel(int codec) {
-        return switch (codec) {
-            case 1 -> TopicSettings.GZIP_LEVEL.defaultValue();
-            case 3 -> TopicSettings.LZ4_LEVEL.defaultValue();
-            case 4 -> TopicSettings.ZSTD_LEVEL.defaultValue();
-            default -> 0; // has no levels
-        };
     }
 }

@@ -4,6 +4,8 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.BatchParser.Parsed;
+import io.millrace.model.record.Cancellations;
+import io.millrace.model.record.DueTime;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.AppendOptions;
 import io.millrace.replica.AppendResult;
@@ -207,6 +209,18 @@ public final class DelayedAppends implements PartitionExtension {
         return refused(
                 new Refused(Errors.NOT_ENOUGH_REPLICAS, "delayed records cannot be stored now: " + code.message()),
                 entry.release());
+    }
+
+    /// Cancellations and the ends of transactions, on their way to `__delayed_records` and there.
+    @Override
+    public boolean onlyDeletes(RecordBatch batch, AppendOptions options) {
+        if (partition.topic().equals(TopicNameRules.DELAYED_RECORDS))
+            return Cancellations.isSmall(batch)
+                    && Cancellations.fill(batch, 1, context.codecs().reader());
+        var withheld = options.withheld();
+        return batch.recordCount() == 0
+                && !withheld.isEmpty()
+                && withheld.stream().allMatch(DueTime::isCancellation);
     }
 
     /// When the marker is committed in this partition, the delayed records of the transaction get the same outcome.

@@ -1,11 +1,14 @@
 package io.millrace.queue.delay;
 
+import io.millrace.coordinator.delay.DelaySchedule;
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
+import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.model.record.TimeToLive;
 import io.millrace.replica.AppendResult.RecordError;
 import io.millrace.replica.AppendResult.Refused;
 import io.millrace.replica.BatchCodecs;
@@ -25,7 +28,10 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// With more invalid records in a batch, only the first ones are named.
     private static final int MAX_ERRORS = 100;
 
-    private final boolean isTransactional;
+    /// How far the clock of another cluster may be ahead without changing the order of records that are copied from it.
+    private static final long MAX_CLOCK_SKEW_MS = 1_000;
+
+    private final RecordBatch batch;
     private final long defaultDelayMs;
     private final long nowMs;
     private final BitSet kept = new BitSet();
@@ -33,8 +39,8 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     private final List<RecordError> errors = new ArrayList<>();
     private int index;
 
-    private DelayedRecordSelection(boolean isTransactional, long defaultDelayMs, long nowMs) {
-        this.isTransactional = isTransactional;
+    private DelayedRecordSelection(RecordBatch batch, long defaultDelayMs, long nowMs) {
+        this.batch = batch;
         this.defaultDelayMs = defaultDelayMs;
         this.nowMs = nowMs;
     }
@@ -43,7 +49,7 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     static BatchValidator.Result select(
             BatchValidator.Valid valid, BatchCodecs codecs, long defaultDelayMs, long nowMs) {
         var batch = valid.batch();
-        var selection = new DelayedRecordSelection(batch.isTransactional(), defaultDelayMs, nowMs);
+        var selection = new DelayedRecordSelection(batch, defaultDelayMs, nowMs);
         try {
             codecs.reader().read(batch, selection);
             if (!selection.errors.isEmpty()) return selection.invalid();
@@ -61,12 +67,31 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     public void accept(LogRecord record) {
         switch (DueTime.of(record, defaultDelayMs, nowMs)) {
             case DueTime.Now() -> kept.set(index);
+            case DueTime.At(long timeMs) when isDue(record, timeMs) -> kept.set(index);
             case DueTime.At(long timeMs) -> delayed.add(dueAt(record.copy(), Math.max(timeMs, nowMs)));
-            case DueTime.Cancel() when isTransactional -> addError("a transaction cannot cancel records");
-            case DueTime.Cancel() -> delayed.add(record.copy());
+            case DueTime.Cancel() when batch.isTransactional() -> addError("a transaction cannot cancel records");
+            case DueTime.Cancel() -> delayed.add(cancellation(record));
             case DueTime.Invalid(var reason) -> addError(reason);
         }
         index++;
+    }
+
+    /// Whether a record with this due time keeps its place in the batch.
+    ///
+    /// That the time has passed is not enough. The producer may repeat a batch whose delayed records were stored
+    /// before they were due, and only `__delayed_records` recognizes them. That cannot be the case if the record
+    /// was due when it was created, as a copy is.
+    private boolean isDue(LogRecord record, long timeMs) {
+        // the batch of a one-time producer is built again, with new timestamps, when its request is repeated
+        boolean keepsTimestamps = !OneTimeProducers.isOneTime(batch.producerId());
+        if (keepsTimestamps && timeMs <= record.timestampMs() && timeMs <= nowMs + MAX_CLOCK_SKEW_MS) return true;
+        return timeMs <= (batch.hasProducerId() ? nowMs - DelaySchedule.RECOGNIZED_MS : nowMs);
+    }
+
+    /// Only the key is stored: no limit of the topic applies to a cancellation.
+    private LogRecord cancellation(LogRecord record) {
+        return new LogRecord(record.offset(), nowMs, record.key(), null, List.of(new Header(DueTime.CANCEL, null)))
+                .copy();
     }
 
     private void addError(String reason) {
@@ -74,11 +99,13 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     }
 
     /// The record as consumers will get it: its timestamp is the time at which it is due. A duration in a header
-    /// becomes that time too, so that a copy of the record in another topic is not delayed again.
+    /// becomes that time too, so that a copy of the record in another topic is not delayed again. Its time to live
+    /// begins then too.
     private static LogRecord dueAt(LogRecord record, long timeMs) {
         var headers = new ArrayList<Header>(record.headers().size());
         for (var header : record.headers())
-            headers.add(header.key().equals(DueTime.AFTER) ? dueHeader(timeMs) : header);
+            if (!header.key().equals(TimeToLive.ARRIVED_AT))
+                headers.add(header.key().equals(DueTime.AFTER) ? dueHeader(timeMs) : header);
         return new LogRecord(record.offset(), timeMs, record.key(), record.value(), List.copyOf(headers));
     }
 

@@ -9,6 +9,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.Shard;
@@ -67,11 +68,12 @@ final class DelayedRecordWriter implements DelayedRecords {
                 batch.isTransactional(),
                 batch.codec());
         var entry = new Stored(target, caller.image().index(), source, records.size(), List.of());
+        // a leader whose disk is full has to recognize cancellations without decompressing them
+        int codec = records.stream().allMatch(DueTime::isCancellation) ? 0 : batch.codec();
         return topicCreator
                 .createInternal(caller, TopicNameRules.DELAYED_RECORDS)
-                .flatMap(code -> code == Errors.NONE
-                        ? write(caller, target, entry, records, batch.codec())
-                        : Promise.completed(code));
+                .flatMap(code ->
+                        code == Errors.NONE ? write(caller, target, entry, records, codec) : Promise.completed(code));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.RecordTraits;
-import io.millrace.model.record.HeaderDuration;
 import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.TimeToLive;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
@@ -14,9 +14,6 @@ final class DeliveryHeaders {
 
     /// A whole number: records with a higher one are delivered first. 0 without the header.
     static final String PRIORITY = "priority";
-
-    /// For how long the record is delivered: a [HeaderDuration].
-    static final String EXPIRE_AFTER = "expire-after";
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d{1,9}");
 
@@ -30,15 +27,9 @@ final class DeliveryHeaders {
         return !text.isEmpty() && NUMBER.matcher(text).matches() ? Integer.parseInt(text) : 0;
     }
 
-    /// When a record is not delivered any more; `Long.MAX_VALUE` for never.
-    ///
-    /// @param ttlMs the time to live of records without one of their own; 0 for no limit, -1 if records do not
-    ///              expire, whatever they say
+    /// See [TimeToLive#expiresAtMs].
     static long expiresAtMs(LogRecord record, long ttlMs) {
-        if (ttlMs < 0 || record.timestampMs() < 0) return Long.MAX_VALUE;
-        long own = HeaderDuration.parse(text(record, EXPIRE_AFTER)).orElse(ttlMs == 0 ? Long.MAX_VALUE : ttlMs);
-        long expiresAt = record.timestampMs() + own;
-        return expiresAt < 0 ? Long.MAX_VALUE : expiresAt; // it overflows
+        return TimeToLive.expiresAtMs(record, ttlMs);
     }
 
     /// The value of the last header with this name; empty if there is none, or it is too long for a number.
