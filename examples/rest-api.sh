@@ -82,6 +82,23 @@ request POST "consumer-groups/$group-report/offsets/reset" --data '{"topic": "'"
 request DELETE "consumer-groups/$group-report/offsets"
 
 echo
+echo '# Work on a queue: receive a message, keep it for longer, give it back, and accept it at its next delivery'
+queue=share-groups/$group-jobs
+receive() {
+  response=$(request POST "$queue/receive" --data '{"topics": ["'"$topic"'"], "wait_ms": '"$1"'}')
+  printf '%s\n' "$response"
+  receipt=$(printf '%s' "$response" | sed -n 's/.*"receipt":"\([^"]*\)".*/\1/p')
+}
+receive 1000 # a new group begins with new messages
+request POST "topics/$topic/messages" --data '{"value": "a job"}'
+receive 10000
+request POST "$queue/renew" --data '{"receipt": "'"$receipt"'", "lock_ms": 60000}'
+request POST "$queue/release" --data '{"receipt": "'"$receipt"'", "delay_ms": 100}'
+receive 10000
+request POST "$queue/accept" --data '{"receipts": ["'"$receipt"'"]}'
+request POST "$queue/reject" --data '{"receipts": []}'
+
+echo
 echo '# Show messages that applications could not process, send them back, and delete them'
 request POST topics --data '{"name": "dlq.'"$group"'"}'
 request GET dlq

@@ -18,7 +18,8 @@ public sealed interface Failure {
                         && code != Errors.UNKNOWN_TOPIC_OR_PARTITION
                         && code != Errors.UNKNOWN_TOPIC_ID
                         && code != Errors.THROTTLING_QUOTA_EXCEEDED;
-            case TooManyWaiting _, TooManyKeys _ -> true;
+            case TooManyWaiting _, TooManyKeys _, TooManyMembers _, NoMemory _, Stopping _ -> true;
+            case NotAShareGroup _, LockLost _, NotUpgraded _ -> false;
             case NoSuchPartition _, OffsetAfterEnd _, OtherKindOfGroup _, Fenced _, KeyReused _, Unconfirmed _ -> false;
         };
     }
@@ -66,6 +67,57 @@ public sealed interface Failure {
         @Override
         public String detail() {
             return "group %s has members with another protocol".formatted(group);
+        }
+    }
+
+    /// A share group is wanted, and a group of another kind has the name.
+    record NotAShareGroup(String group) implements Failure {
+        @Override
+        public String detail() {
+            return "group %s exists, and is no share group".formatted(group);
+        }
+    }
+
+    /// The lease of a receipt does not hold the message.
+    record LockLost() implements Failure {
+        @Override
+        public String detail() {
+            return "the message is not locked for this receipt any more: the lock has run out, the message was"
+                    + " released or finished, or its partition has another leader";
+        }
+    }
+
+    /// The feature level of the cluster is too low.
+    ///
+    /// @param feature in the plural
+    record NotUpgraded(String feature) implements Failure {
+        @Override
+        public String detail() {
+            return "the nodes of this cluster may run a release without " + feature;
+        }
+    }
+
+    /// This node is shutting down.
+    record Stopping() implements Failure {
+        @Override
+        public String detail() {
+            return "this node is stopping";
+        }
+    }
+
+    /// The limit for members of groups at this node is reached.
+    record TooManyMembers() implements Failure {
+        @Override
+        public String detail() {
+            return "this node has too many members of groups";
+        }
+    }
+
+    /// The limit for the memory of messages on their way to clients is reached.
+    record NoMemory() implements Failure {
+        @Override
+        public String detail() {
+            return "other requests take all memory for messages";
         }
     }
 

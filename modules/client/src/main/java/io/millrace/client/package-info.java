@@ -13,6 +13,7 @@
 /// - `read`: fetching committed messages, and waiting for new messages
 /// - `offset`: positions in a topic, the plan of an offset reset, and lag
 /// - `group`: members, descriptions and offsets of groups
+/// - `share`: receiving and acknowledging messages of share groups
 /// - `cluster`: nodes, settings, and what is wrong with a cluster
 /// - `deadletter`: listing, redriving and purging dead letters
 /// - `provider`: config providers for files, which nodes and the command line share

@@ -1,5 +1,7 @@
 package io.millrace.json;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -86,6 +88,19 @@ public final class JsonFields<E extends Exception> {
         throw invalid(name() + " is no text");
     }
 
+    /// The value of the field, which must be an array of at most `maxCount` strings.
+    public List<String> texts(int maxCount) throws E {
+        var name = name();
+        startArray();
+        var texts = new ArrayList<String>();
+        for (var token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
+            if (token != JsonToken.VALUE_STRING) throw invalid("an entry of %s is no text".formatted(name));
+            if (texts.size() == maxCount) throw invalid("%s has more than %d entries".formatted(name, maxCount));
+            texts.add(parser.getString());
+        }
+        return texts;
+    }
+
     /// The text of a string, a number or a boolean.
     public String scalar() throws E {
         return switch (parser.currentToken()) {
@@ -105,11 +120,18 @@ public final class JsonFields<E extends Exception> {
 
     /// A whole number that is not negative.
     public long number(long max) throws E {
+        return number(0, max);
+    }
+
+    /// A whole number in a range.
+    ///
+    /// @param min not negative
+    public long number(long min, long max) throws E {
         boolean isWhole = parser.currentToken() == JsonToken.VALUE_NUMBER_INT
                 && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER;
         long value = isWhole ? parser.getLongValue() : -1;
-        if (value >= 0 && value <= max) return value;
-        throw invalid("%s is not a whole number from 0 to %d".formatted(name(), max));
+        if (value >= min && value <= max) return value;
+        throw invalid("%s is not a whole number from %d to %d".formatted(name(), min, max));
     }
 
     /// The refusal of the current field.

@@ -117,6 +117,14 @@ public final class JsonOutput {
         return this;
     }
 
+    /// Returns what was written since the last call as UTF-8, and forgets it. The document goes on.
+    public byte[] takeBytes() {
+        generator.flush();
+        var taken = bytes.toByteArray();
+        bytes.reset();
+        return taken;
+    }
+
     /// Ends the document, and returns it as UTF-8.
     public byte[] toBytes() {
         generator.close();

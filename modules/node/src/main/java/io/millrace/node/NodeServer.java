@@ -319,6 +319,7 @@ final class NodeServer implements AutoCloseable {
         monitoring.serve(restApi);
         monitoring.serve(http.schemaApi(sessions, schemaStore));
         resources.push(registration::shutDownControlled);
+        resources.push(restApi);
         NewNodeOptions.write(config, peerNetwork.advertisedAddress());
         var httpUrl = monitoring.url();
         progress.startStage("partitions");

@@ -57,9 +57,9 @@ class ExamplesScenario {
                 "super.users",
                 "User:ANONYMOUS");
         try (var broker = BrokerProcess.start(accessControl)) {
+            var api = HttpApi.of(broker).description();
             var node = Map.of("NODE", broker.httpUri("").toString());
             try (var run = ChildProcess.start("rest-api.sh", HOME, List.of("sh", script), node)) {
-                var api = HttpApi.of(broker).description();
                 var used = new TreeSet<String>();
                 for (var line : run.awaitSuccess().lines()) {
                     var request = REQUEST.matcher(line);

@@ -132,6 +132,8 @@ class HttpSearchScenario {
                         .formatted(Base64.getEncoder().encodeToString(value)));
         var found = api.get("topics/" + topic + "/search");
         assertEquals("{\"id\":7}", found.at("/decoded/0:0/value").asText(), found::toString);
+        var received = new HttpWorker(api, ShareMembers.group(broker), topic).receiveOne(", \"decode\": true");
+        assertEquals("{\"id\":7}", received.at("/decoded/value").asText(), received::toString);
         var read = api.get("topics/" + topic + "/messages?decode=true");
         assertEquals(found.at("/decoded"), read.at("/decoded"));
     }

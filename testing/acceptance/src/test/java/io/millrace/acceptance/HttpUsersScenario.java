@@ -1,7 +1,9 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +43,7 @@ class HttpUsersScenario {
             admin.expect(201, "POST", "acls", ACL);
             assertEquals("orders", admin.get("acls").at("/acls/0/resource_name").asText());
             user.expect(200, "GET", "topics/orders-eu/search", "");
+            aWorkerNeedsTheRightsOfAKafkaClient(admin, user);
 
             admin.expect(200, "PUT", "users/billing", "{\"password\": \"second password\"}");
             admin.as("billing", "second password").expect(200, "GET", "topics/orders-eu/search", "");
@@ -52,6 +55,38 @@ class HttpUsersScenario {
             admin.expect(200, "DELETE", "users/billing", "");
             admin.expect(404, "DELETE", "users/billing", "");
         }
+    }
+
+    /// @param user may read the topic `orders-eu`
+    private static void aWorkerNeedsTheRightsOfAKafkaClient(HttpApi admin, HttpApi user) {
+        var worker = new HttpWorker(user, "packers", "orders-eu");
+        var advice = worker.post(403, "receive", "{\"topics\": [\"orders-eu\"]}")
+                .at("/next")
+                .asText();
+        assertTrue(advice.endsWith("millrace acl allow billing read group packers"), advice);
+        var other = new HttpWorker(admin, "packers", "secrets");
+        admin.expect(201, "POST", "topics", "{\"name\": \"secrets\"}");
+        assertEquals(List.of(), other.receive(1, 0, ""));
+        other.write("secret");
+        var secret = other.receiveOne("");
+        worker.acknowledge(403, "accept", secret, "");
+
+        var rights = List.of("read group packers", "describe topic secrets");
+        for (var right : rights) admin.expect(201, "POST", "acls", """
+                {"principal": "User:billing", "permission": "allow", "operation": "%s", "resource_type": "%s", "resource_name": "%s"}""".formatted((Object[]) right.split(" ", -1)));
+        worker.acknowledge(403, "accept", secret, "");
+        assertEquals(List.of(), worker.receive(1, 0, ""));
+        new HttpWorker(admin, "packers", "orders-eu").write("order");
+        worker.post(403, "receive", "{\"topics\": [\"secrets\"]}");
+        worker.post(403, "receive", "{\"topics\": [\"orders-eu\", \"secrets\"]}");
+        worker.acknowledge(200, "accept", worker.receiveOne(""), "");
+        for (var right : rights)
+            admin.expect(
+                    200,
+                    "DELETE",
+                    "acls?principal=User:billing&permission=allow&operation=%s&resource_type=%s&resource_name=%s"
+                            .formatted((Object[]) right.split(" ", -1)),
+                    "");
     }
 
     @Test

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -63,10 +65,12 @@ class HttpWriteScenario {
             var response = write(first, 207, MESSAGES);
             assertEquals(response, write(first, 207, MESSAGES));
             assertEquals(response, write(atAnotherNode, 207, MESSAGES));
+            var jobs = receiveJobsAtNode1(cluster);
 
             cluster.kill9(1);
             assertEquals(response, write(atAnotherNode, 207, MESSAGES));
             assertEquals(List.of("1", "2", "3", "4"), values(atAnotherNode));
+            onlyTheJobOfTheLostLeaderComesAgain(cluster, jobs);
 
             cluster.restart(1);
             awaitHealthy(HttpApi.of(cluster, 2));
@@ -74,6 +78,39 @@ class HttpWriteScenario {
             assertEquals(response, write(first, 207, MESSAGES));
             assertEquals(List.of("1", "2", "3", "4"), values(first));
         }
+    }
+
+    /// Returns one message of each of three leaders, for each of which the worker has waited.
+    private static List<JsonNode> receiveJobsAtNode1(DevCluster cluster) {
+        var worker = new HttpWorker(HttpApi.of(cluster, 1), "jobs", "jobs");
+        worker.api()
+                .expect(
+                        201,
+                        "POST",
+                        "topics",
+                        "{\"name\": \"jobs\", \"num_partitions\": 3, \"replication_factor\": 3}");
+        assertEquals(List.of(), worker.receive(1, 0, ""));
+        var jobs = new ArrayList<JsonNode>();
+        for (var partition : worker.api().get("topics/jobs").at("/partitions")) {
+            var waiting = CompletableFuture.supplyAsync(() -> worker.receiveOne(", \"lock_ms\": 600000"));
+            var job = "{\"value\": \"of node %s\", \"partition\": %s}"
+                    .formatted(partition.at("/leader"), partition.at("/partition"));
+            HttpApi.of(cluster, 3).expect(201, "POST", "topics/jobs/messages", job);
+            jobs.add(waiting.join());
+        }
+        jobs.sort(Comparator.comparing(job -> job.at("/value").asText()));
+        assertEquals(List.of("of node 1", "of node 2", "of node 3"), HttpWorker.values(jobs));
+        return jobs;
+    }
+
+    /// Receipts outlive the node that has returned them, but not the leader.
+    private static void onlyTheJobOfTheLostLeaderComesAgain(DevCluster cluster, List<JsonNode> jobs) {
+        var worker = new HttpWorker(HttpApi.of(cluster, 2), "jobs", "jobs");
+        assertEquals(List.of(409, 200, 200), worker.acknowledgeAll(207, "accept", jobs));
+        var again = worker.receiveOne("");
+        assertEquals("of node 1", again.at("/value").asText());
+        new HttpWorker(HttpApi.of(cluster, 3), "jobs", "jobs").acknowledge(200, "accept", again, "");
+        worker.awaitNoLag();
     }
 
     @Test

@@ -8,7 +8,6 @@ import java.util.PriorityQueue;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /// The messages in a fetched part of a partition, without those of aborted transactions and without control
@@ -44,22 +43,12 @@ record CommittedRecords(List<StoredMessage> messages, long nextOffset) {
                         var record = each.next();
                         if (record.offset() < position) continue;
                         if (messages.size() == max) return new CommittedRecords(messages, record.offset());
-                        messages.add(message(data.partitionIndex(), record));
+                        messages.add(StoredMessage.of(data.partitionIndex(), record));
                     }
                 }
             }
             nextOffset = Math.max(nextOffset, batch.nextOffset());
         }
         return new CommittedRecords(messages, nextOffset);
-    }
-
-    private static StoredMessage message(int partition, Record record) {
-        return new StoredMessage(
-                partition,
-                record.offset(),
-                record.timestamp(),
-                record.key(),
-                record.value(),
-                List.of(record.headers()));
     }
 }

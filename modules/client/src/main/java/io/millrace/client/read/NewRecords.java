@@ -60,10 +60,10 @@ public final class NewRecords {
     /// The waiting requests by leader and partition. Guarded by `this`. A leader with an entry has a thread.
     private final Map<Integer, Map<PartitionId, Set<Waiter>>> waiters = new TreeMap<>();
 
-    /// @param maxWaiting requests that wait; further ones are refused
-    public NewRecords(NodeFetches fetches, int maxWaiting) {
+    /// @param waitPermits one for each request that may wait; further requests are refused
+    public NewRecords(NodeFetches fetches, Semaphore waitPermits) {
         this.fetches = fetches;
-        this.waitPermits = new Semaphore(maxWaiting);
+        this.waitPermits = waitPermits;
     }
 
     /// Waits until one of the partitions has more records, or somebody else wakes the thread, or for `timeout`.

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,9 @@ public record StoredMessage(
         @Nullable ByteBuffer value,
         List<Header> headers) {
 
+    /// The memory of a header besides its name and value.
+    private static final int HEADER_BYTES = 64;
+
     /// A message of this partition.
     public static StoredMessage of(int partition, LogRecord record) {
         var headers = new ArrayList<Header>(record.headers().size());
@@ -29,6 +33,25 @@ public record StoredMessage(
             headers.add(new RecordHeader(header.key(), Utils.toNullableArray(header.value())));
         return new StoredMessage(
                 partition, record.offset(), record.timestampMs(), record.key(), record.value(), headers);
+    }
+
+    /// A message of this partition, as Kafka's classes have read it.
+    public static StoredMessage of(int partition, Record record) {
+        return new StoredMessage(
+                partition,
+                record.offset(),
+                record.timestamp(),
+                record.key(),
+                record.value(),
+                List.of(record.headers()));
+    }
+
+    /// About the size of key, value and headers.
+    public long sizeBytes() {
+        long bytes = (key == null ? 0L : key.remaining()) + (value == null ? 0 : value.remaining());
+        for (var header : headers)
+            bytes += HEADER_BYTES + header.key().length() + (header.value() == null ? 0 : header.value().length);
+        return bytes;
     }
 
     /// The same message without its partition.

@@ -3,10 +3,12 @@ package io.millrace.http.rest;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.group.MemberKey;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.NodeFetches;
+import io.millrace.client.share.ShareClient;
 import io.millrace.http.rest.cluster.ClusterChangeRoutes;
 import io.millrace.http.rest.cluster.ClusterRoutes;
 import io.millrace.http.rest.cluster.PartitionRecoveryRoute;
@@ -35,8 +37,11 @@ import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.http.rest.security.KafkaSessions;
 import io.millrace.http.rest.security.KafkaSessions.Credentials;
 import io.millrace.http.rest.security.UserRoutes;
+import io.millrace.http.rest.share.AcknowledgeRoute;
+import io.millrace.http.rest.share.ReceiveRoute;
 import io.millrace.http.rest.topic.TopicChangeRoutes;
 import io.millrace.http.rest.topic.TopicRoutes;
+import io.millrace.http.server.ClientWatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -48,7 +53,7 @@ import org.slf4j.LoggerFactory;
 
 /// The REST API of a node: finds the `Route` of a request, and sends its response. Each request has a virtual
 /// thread, so routes may block.
-public final class RestApi implements HttpHandler {
+public final class RestApi implements HttpHandler, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RestApi.class);
 
@@ -60,6 +65,7 @@ public final class RestApi implements HttpHandler {
 
     private final KafkaSessions sessions;
     private final GroupMembers members;
+    private final ShareClient shares;
     private final MetricsRoutes metrics;
     private final RouteTable routes = new RouteTable();
     private final Semaphore bodyPermits = new Semaphore(BODY_PERMITS);
@@ -79,7 +85,9 @@ public final class RestApi implements HttpHandler {
         this.metrics = new MetricsRoutes(metrics.own(), metrics.others());
         this.maxRequests = maxRequests;
         this.requestPermits = new Semaphore(maxRequests);
-        var newRecords = new NewRecords(fetches, maxRequests - maxRequests / 10); // the others do not wait
+        var waitPermits = new Semaphore(maxRequests - maxRequests / 10); // the others do not wait
+        var newRecords = new NewRecords(fetches, waitPermits);
+        this.shares = new ShareClient(waitPermits);
         this.members = new GroupMembers(newRecords, otherNodes);
         addRoutes(newRecords, decoder);
     }
@@ -107,6 +115,9 @@ public final class RestApi implements HttpHandler {
         routes.add(
                 "DELETE", "consumer-groups/{group}/offsets", Set.of("topic", "partition"), GroupOffsetRoutes::delete);
         routes.add("POST", "consumer-groups/{group}/offsets/reset", none, OffsetReset::handle);
+        routes.add("POST", "share-groups/{group}/receive", none, new ReceiveRoute(shares, decoder));
+        for (var kind : AcknowledgeRoute.Kind.values())
+            routes.add("POST", "share-groups/{group}/" + kind.path(), none, new AcknowledgeRoute(shares, kind));
         routes.add("GET", "dlq", none, DeadLetterRoutes::topics);
         routes.add("GET", "dlq/{topic}", DeadLetterRoutes.PARAMETERS, DeadLetterRoutes::list);
         routes.add("POST", "dlq/{topic}/redrive", none, RedriveRoute::handle);
@@ -161,6 +172,12 @@ public final class RestApi implements HttpHandler {
         return metrics.read(request);
     }
 
+    /// The members of share groups leave, and their requests are refused. Other requests are still served.
+    @Override
+    public void close() {
+        shares.close();
+    }
+
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
@@ -186,7 +203,13 @@ public final class RestApi implements HttpHandler {
             var session = sessions.open(Credentials.of(exchange));
             BrowserRequests.checkName(exchange);
             return withBody(exchange, body -> {
-                var request = new RestRequest(session, match.parameters(), query, exchange.getRequestHeaders(), body);
+                var request = new RestRequest(
+                        session,
+                        match.parameters(),
+                        query,
+                        exchange.getRequestHeaders(),
+                        body,
+                        ClientWatch.of(exchange)::start);
                 return match.entry().handle(request);
             });
         } catch (Problem problem) {
@@ -195,7 +218,7 @@ public final class RestApi implements HttpHandler {
             return RestResponse.problem(Problem.of(e.failure()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return RestResponse.problem(Problem.of(503, "stopping", "this node is stopping", "ask another node"));
+            return RestResponse.problem(Problem.of(new Failure.Stopping()));
         } catch (UnansweredException e) {
             var detail = "the cluster did not answer: " + e.getMessage();
             return RestResponse.problem(

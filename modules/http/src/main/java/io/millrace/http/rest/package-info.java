@@ -8,6 +8,7 @@
 ///
 /// - `route`: requests, responses and problems
 /// - `message`: writing, reading and searching messages
+/// - `share`: receiving and acknowledging the messages of share groups
 /// - `topic`, `group`, `deadletter`, `cluster`, `metrics`: the routes for each subject
 /// - `security`: logins, the guard against pages of other sites, users and ACLs
 @NullMarked

@@ -16,10 +16,11 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// A request and its response. Belongs to the thread of its connection.
-final class Exchange extends HttpExchange {
+final class Exchange extends HttpExchange implements ClientWatch {
 
     /// What a handler leaves of a body is read up to here, so that the connection can be used again.
     private static final long MAX_SKIPPED_BYTES = 64 << 10;
@@ -29,6 +30,7 @@ final class Exchange extends HttpExchange {
     private final HttpListener listener;
     private final Addresses addresses;
     private final OutputStream out;
+    private final TimedInput socketIn;
     private final RequestHead head;
     private final RequestBody requestBody;
     private final Headers responseHeaders = new Headers();
@@ -42,6 +44,7 @@ final class Exchange extends HttpExchange {
         this.listener = listener;
         this.addresses = addresses;
         this.out = streams.out();
+        this.socketIn = streams.timed();
         this.head = head;
         this.requestBody = new RequestBody(in, head.bodyLength(), this::sendContinue);
         this.keepsConnection = head.keepsConnection();
@@ -100,6 +103,11 @@ final class Exchange extends HttpExchange {
             keepsConnection = false;
             HttpConnection.LOG.debug("the response to {} could not be sent", addresses.remote(), e);
         }
+    }
+
+    @Override
+    public CompletableFuture<?> start() {
+        return socketIn.readAhead();
     }
 
     /// Whether the next request can follow, after [#close].

@@ -18,6 +18,8 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,6 +75,44 @@ class HttpListenerTest {
         try (var socket = connect()) {
             socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));
             return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+        }
+    }
+
+    /// The handler responds when its watch completes.
+    private void handleWatched(Semaphore started, Semaphore ended) {
+        listener.handle("/watched", exchange -> {
+            var watch = ClientWatch.of(exchange).start();
+            if (!watch.isDone()) started.release();
+            watch.join();
+            ended.release();
+            echo(exchange);
+        });
+    }
+
+    @Test
+    void aHandlerThatWaitsLearnsThatItsClientHasGone() throws Exception {
+        var started = new Semaphore(0);
+        var ended = new Semaphore(0);
+        handleWatched(started, ended);
+        try (var socket = connect()) {
+            socket.getOutputStream().write("GET /watched HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(ISO_8859_1));
+            assertTrue(started.tryAcquire(10, TimeUnit.SECONDS));
+            assertEquals(0, ended.availablePermits());
+        }
+        assertTrue(ended.tryAcquire(10, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void aWatchLosesNothingOfTheNextRequest() throws Exception {
+        var started = new Semaphore(0);
+        handleWatched(started, new Semaphore(0));
+        try (var socket = connect()) {
+            socket.getOutputStream().write("GET /watched HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(ISO_8859_1));
+            assertTrue(started.tryAcquire(10, TimeUnit.SECONDS));
+            socket.getOutputStream()
+                    .write("GET /next HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n".getBytes(ISO_8859_1));
+            var responses = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
+            assertTrue(responses.endsWith("\r\nGET /next "), responses);
         }
     }
 

@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -52,8 +53,15 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     ///
     /// @param listener the listener whose addresses responses name
     /// @param requests to other nodes; one that takes long delays no other
+    /// @param polls    the same for requests that wait on purpose, which could otherwise take all connections
     /// @param clock    tells when a session was used
-    record Cluster(int nodeId, String listener, Supplier<ClusterImage> image, UserRequests requests, Clock clock) {}
+    record Cluster(
+            int nodeId,
+            String listener,
+            Supplier<ClusterImage> image,
+            UserRequests requests,
+            UserRequests polls,
+            Clock clock) {}
 
     private final InProcessConnection connection;
     private final Cluster cluster;
@@ -162,15 +170,19 @@ final class HttpSession implements KafkaSession, AutoCloseable {
         var frame = KafkaFrames.encodeRequest(api, (short) version, CLIENT_ID, request)
                 .position(SIZE_BYTES)
                 .slice();
-        var response =
-                await(node, node == cluster.nodeId() ? connection.send(frame) : forward(node, frame, timeout), timeout);
+        boolean isPoll = request instanceof ShareFetchRequestData fetch && fetch.maxWaitMs() > 0;
+        var requests = isPoll ? cluster.polls() : cluster.requests();
+        var response = await(
+                node,
+                node == cluster.nodeId() ? connection.send(frame) : forward(requests, node, frame, timeout),
+                timeout);
         return type.cast(
                 response.hasRemaining()
                         ? KafkaFrames.decodeResponse(api, (short) version, response)
                         : api.messageType.newResponse());
     }
 
-    private CompletableFuture<ByteBuffer> forward(int node, ByteBuffer frame, Duration timeout) {
+    private CompletableFuture<ByteBuffer> forward(UserRequests requests, int node, ByteBuffer frame, Duration timeout) {
         return principal().thenCompose(user -> {
             var request = new UserRequest(
                     user.getPrincipalType(),
@@ -178,7 +190,7 @@ final class HttpSession implements KafkaSession, AutoCloseable {
                     connection.remoteAddress().getAddress(),
                     cluster.listener(),
                     frame);
-            return cluster.requests().send(node, request, timeout).thenCompose(result -> contentOf(node, result));
+            return requests.send(node, request, timeout).thenCompose(result -> contentOf(node, result));
         });
     }
 

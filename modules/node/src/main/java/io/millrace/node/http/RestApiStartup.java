@@ -44,8 +44,6 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 /// Connects the REST API and the schema registry with the broker of this node and with the other nodes.
 public final class RestApiStartup {
 
-    private static final String CHANNEL_PURPOSE = "http";
-
     private final NodeConfig config;
     private final BrokerRuntime broker;
     private final ClusterPeers peers;
@@ -88,14 +86,21 @@ public final class RestApiStartup {
                 broker.frameHandler(),
                 listeners.anonymousHttpClients(config.values().get(ServerSettings.HTTP_ANONYMOUS_OK)),
                 name -> tls.map(settings -> settings.principal(name)).orElse(KafkaPrincipal.ANONYMOUS));
-        var channels = new PeerChannelPool((node, loop) -> peers.channel(node, loop, CHANNEL_PURPOSE), loops);
+
         var cluster = new HttpSession.Cluster(
                 config.nodeId(),
                 listeners.firstName(),
                 peers.quorum()::image,
-                (node, request, timeout) -> channels.send(node, PeerApi.USER_REQUEST, request.encode(), timeout),
+                userRequests("http"),
+                userRequests("http polls"),
                 clock);
         return new HttpSessions(handlers, cluster, loops, clock, hmacKey);
+    }
+
+    /// Sends on channels of its own.
+    private HttpSession.UserRequests userRequests(String purpose) {
+        var channels = new PeerChannelPool((node, loop) -> peers.channel(node, loop, purpose), loops);
+        return (node, request, timeout) -> channels.send(node, PeerApi.USER_REQUEST, request.encode(), timeout);
     }
 
     /// @param metrics what this node has measured

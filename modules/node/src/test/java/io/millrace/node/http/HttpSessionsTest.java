@@ -83,6 +83,9 @@ class HttpSessionsTest implements FrameHandler {
                     (_, _, _) -> {
                         throw new AssertionError("no request goes to another node");
                     },
+                    (_, _, _) -> {
+                        throw new AssertionError("no poll goes to another node");
+                    },
                     clock),
             loops.all(),
             clock,

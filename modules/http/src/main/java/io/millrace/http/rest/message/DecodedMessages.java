@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The keys and values of messages that have a schema, as JSON.
-final class DecodedMessages {
+public final class DecodedMessages {
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -19,7 +19,7 @@ final class DecodedMessages {
     private final List<Optional<String>> keys;
     private final List<Optional<String>> values;
 
-    DecodedMessages(RecordDecoder decoder, KafkaSession client, List<StoredMessage> messages)
+    public DecodedMessages(RecordDecoder decoder, KafkaSession client, List<StoredMessage> messages)
             throws InterruptedException {
         this.messages = messages;
         this.keys = decode(decoder, client, messages, StoredMessage::key);
@@ -42,13 +42,17 @@ final class DecodedMessages {
     /// Writes the field `decoded`, with the messages by partition and offset.
     void writeTo(JsonOutput out) {
         out.startObject("decoded");
-        for (int i = 0; i < messages.size(); i++) write(messages.get(i), keys.get(i), values.get(i), out);
+        for (int i = 0; i < messages.size(); i++)
+            writeOne(i, messages.get(i).partition() + ":" + messages.get(i).offset(), out);
         out.endObject();
     }
 
-    private static void write(StoredMessage message, Optional<String> key, Optional<String> value, JsonOutput out) {
+    /// Writes a field for the message with this index, if its key or value has a schema.
+    public void writeOne(int index, String name, JsonOutput out) {
+        var key = keys.get(index);
+        var value = values.get(index);
         if (key.isEmpty() && value.isEmpty()) return;
-        out.startObject(message.partition() + ":" + message.offset());
+        out.startObject(name);
         key.ifPresent(json -> out.field("key", json));
         value.ifPresent(json -> out.field("value", json));
         out.endObject();

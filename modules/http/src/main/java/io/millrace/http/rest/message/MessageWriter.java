@@ -32,13 +32,21 @@ public final class MessageWriter {
 
     /// @param mayBeJson whether a value that is JSON stands as it is; else it is a string like other text
     static void write(String topic, StoredMessage message, boolean mayBeJson, JsonOutput out) {
-        out.startObject()
-                .field("topic", topic)
+        writeFields(topic, message, mayBeJson, out.startObject());
+        out.endObject();
+    }
+
+    /// Writes into an object that has further fields.
+    public static void writeFields(String topic, StoredMessage message, JsonOutput out) {
+        writeFields(topic, message, true, out);
+    }
+
+    private static void writeFields(String topic, StoredMessage message, boolean mayBeJson, JsonOutput out) {
+        out.field("topic", topic)
                 .field("partition", message.partition())
                 .field("offset", message.offset())
                 .field("timestamp", message.timestamp());
         writeContent(message, mayBeJson, out);
-        out.endObject();
     }
 
     /// The fields for key, value and headers.

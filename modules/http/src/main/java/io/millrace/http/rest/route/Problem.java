@@ -78,10 +78,32 @@ public final class Problem extends Exception {
                 of(
                         409,
                         "group of another kind",
-                        "group %s has members with which HTTP clients cannot share partitions".formatted(group),
-                        "use another group_id");
+                        "group %s is a share group, or has members with which HTTP clients cannot share partitions"
+                                .formatted(group),
+                        "POST /api/v1/share-groups/%s/receive gets the messages of a share group; otherwise use another group_id"
+                                .formatted(group));
+            case Failure.NotAShareGroup _ ->
+                of(
+                        409,
+                        "group of another kind",
+                        failure.detail(),
+                        "use another name, or read as a consumer group: GET /api/v1/topics/{topic}/messages with group_id");
+            case Failure.LockLost _ ->
+                of(
+                        409,
+                        "lock lost",
+                        failure.detail(),
+                        "go on with other messages: unless this message is finished, it is delivered again; for long work, ask for more lock_ms, or renew in time");
+            case Failure.NotUpgraded _ ->
+                of(
+                        409,
+                        "cluster not upgraded",
+                        failure.detail(),
+                        "when all of them run the new release, type: millrace cluster upgrade");
+            case Failure.Stopping _ -> of(503, "stopping", failure.detail(), "ask another node");
             case Failure.Fenced _ -> of(409, "conflict", failure.detail(), "what this one had committed remains");
-            case Failure.TooManyWaiting _ -> of(503, "busy", failure.detail(), "retry later, or ask another node");
+            case Failure.TooManyWaiting _, Failure.TooManyMembers _, Failure.NoMemory _ ->
+                of(503, "busy", failure.detail(), "retry later, or ask another node");
             case Failure.TooManyKeys _ ->
                 of(
                         503,

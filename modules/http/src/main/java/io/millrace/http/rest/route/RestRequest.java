@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
 import io.millrace.client.KafkaSession;
+import io.millrace.http.server.ClientWatch;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -13,18 +14,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// A request to the REST API.
 ///
 /// @param parameters the variable parts of the path, by name
 /// @param query      the parameters after the `?`, by name; the last one counts
 /// @param body       all of it, in an array
+/// @param watchClient for a route that waits; see [ClientWatch#start]
 public record RestRequest(
         KafkaSession kafka,
         Map<String, String> parameters,
         Map<String, String> query,
         Headers headers,
-        ByteBuffer body) {
+        ByteBuffer body,
+        Supplier<CompletableFuture<?>> watchClient) {
+
+    /// A request whose client never goes away.
+    public RestRequest(
+            KafkaSession kafka,
+            Map<String, String> parameters,
+            Map<String, String> query,
+            Headers headers,
+            ByteBuffer body) {
+        this(kafka, parameters, query, headers, body, CompletableFuture::new);
+    }
 
     /// @throws Problem when an escape sequence is invalid
     public static Map<String, String> parseQuery(String raw) throws Problem {

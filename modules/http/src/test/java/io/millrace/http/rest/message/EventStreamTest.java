@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +30,7 @@ final class EventStreamTest {
             (_, _, _) -> {
                 throw new UnansweredException("no connection");
             },
-            10);
+            new Semaphore(10));
 
     /// A client that goes when it has got a message.
     private static final class Client extends ByteArrayOutputStream {

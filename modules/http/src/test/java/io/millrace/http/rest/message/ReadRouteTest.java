@@ -15,6 +15,7 @@ import io.millrace.http.rest.route.RestRequest;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,7 @@ final class ReadRouteTest {
 
     /// Every value that is not empty has a schema.
     private JsonNode read(String query) throws Exception {
-        var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), 10);
+        var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), new Semaphore(10));
         var route = new ReadRoute(
                 newRecords,
                 new GroupMembers(newRecords, (_, _) -> false),

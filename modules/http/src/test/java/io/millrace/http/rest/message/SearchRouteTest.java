@@ -18,13 +18,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.junit.jupiter.api.Test;
 
 final class SearchRouteTest {
 
     private static JsonNode search(TopicInMemory topic, String query) throws Exception {
-        var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), 10);
+        var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), new Semaphore(10));
         var route = new SearchRoute(
                 newRecords,
                 (_, data) -> data.stream().map(_ -> Optional.<String>empty()).toList());

@@ -1,0 +1,151 @@
+package io.millrace.client.share;
+
+import io.millrace.client.read.StoredMessage;
+import io.millrace.model.PartitionId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
+import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads the messages that a lease has acquired in one partition, one at a time. The batches of a response may
+/// have other records too, and no records for some acquired offsets. One thread at a time may use it.
+final class AcquiredBatches implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AcquiredBatches.class);
+
+    private final String topic;
+    private final PartitionId partition;
+    private final Uuid lease;
+    private final List<AcquiredRecords> acquired;
+    private final MemoryRecords bytes;
+    private final Iterator<? extends RecordBatch> batches;
+    private final List<Receipt> gaps = new ArrayList<>();
+    private @Nullable CloseableIterator<Record> records;
+
+    /// The index in `acquired` of the next offset; the size of the list after the last offset.
+    private int run;
+
+    private long nextOffset;
+
+    /// Whether a batch could not be read. Its offsets must not be taken for gaps.
+    private boolean isDamaged;
+
+    /// @param data has acquired records
+    AcquiredBatches(String topic, PartitionId partition, Uuid lease, PartitionData data) {
+        this.topic = topic;
+        this.partition = partition;
+        this.lease = lease;
+        this.acquired = new ArrayList<>(data.acquiredRecords());
+        acquired.sort(Comparator.comparingLong(AcquiredRecords::firstOffset));
+        this.bytes = data.records() instanceof MemoryRecords inMemory ? inMemory : MemoryRecords.EMPTY;
+        this.batches = bytes.batches().iterator();
+        this.nextOffset = acquired.getFirst().firstOffset();
+    }
+
+    /// The next message; null after the last.
+    @Nullable
+    LeasedMessage next() {
+        while (run < acquired.size()) {
+            var record = nextRecord();
+            while (run < acquired.size() && (record == null || nextOffset < record.offset())) {
+                if (!isDamaged) gaps.add(new Receipt(partition, nextOffset, lease));
+                advance();
+            }
+            if (record == null || run == acquired.size() || record.offset() < nextOffset) continue;
+            var message = new LeasedMessage(
+                    topic,
+                    StoredMessage.of(partition.index(), record),
+                    new Receipt(partition, nextOffset, lease),
+                    acquired.get(run).deliveryCount());
+            advance();
+            return message;
+        }
+        close();
+        return null;
+    }
+
+    private void advance() {
+        if (nextOffset < acquired.get(run).lastOffset()) nextOffset++;
+        else if (++run < acquired.size()) nextOffset = acquired.get(run).firstOffset();
+    }
+
+    /// Leaves out a damaged batch. Its locks run out, so its records become dead letters if that happens again.
+    private @Nullable Record nextRecord() {
+        while (true) {
+            try {
+                if (records != null && records.hasNext()) return records.next();
+                close();
+                if (!batches.hasNext()) return null;
+            } catch (KafkaException e) {
+                onDamaged(e);
+                return null;
+            }
+            open(batches.next());
+        }
+    }
+
+    private void open(RecordBatch batch) {
+        try {
+            if (batch.lastOffset() < nextOffset) return;
+            batch.ensureValid();
+            if (!batch.isControlBatch()) records = batch.streamingIterator(BufferSupplier.NO_CACHING);
+        } catch (KafkaException e) {
+            onDamaged(e);
+        }
+    }
+
+    private void onDamaged(KafkaException e) {
+        LOG.warn(
+                "topic {}, partition {}: records from offset {} on are damaged",
+                topic,
+                partition.index(),
+                nextOffset,
+                e);
+        isDamaged = true;
+    }
+
+    /// The acquired offsets without a record, as far as they are read.
+    List<Receipt> gaps() {
+        return gaps;
+    }
+
+    /// All acquired offsets.
+    List<Receipt> receipts() {
+        var receipts = new ArrayList<Receipt>();
+        for (var each : acquired)
+            for (long offset = each.firstOffset(); offset <= each.lastOffset(); offset++)
+                receipts.add(new Receipt(partition, offset, lease));
+        return receipts;
+    }
+
+    /// The number of acquired offsets.
+    int count() {
+        long count = 0;
+        for (var each : acquired) count += each.lastOffset() - each.firstOffset() + 1;
+        return Math.toIntExact(count);
+    }
+
+    /// The size of the batches, as they are stored.
+    int sizeBytes() {
+        return bytes.sizeInBytes();
+    }
+
+    /// Frees the decompressor of the current batch.
+    @Override
+    public void close() {
+        if (records != null) records.close();
+        records = null;
+    }
+}

@@ -1,0 +1,139 @@
+package io.millrace.client.share;
+
+import io.millrace.client.Failure;
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
+import io.millrace.model.PartitionId;
+import io.millrace.model.access.MissingRight;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
+import io.millrace.wire.LeaseField;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgePartition;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgeTopic;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgementBatch;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Sends ShareFetch and ShareAcknowledge requests with a [LeaseField] for one client and group.
+record LeaseRequests(KafkaSession kafka, String group) {
+
+    /// The first version with a strict limit of records, and with renewals.
+    private static final int VERSION = 2;
+
+    /// `ShareAcquireMode.RECORD_LIMIT`.
+    private static final byte RECORD_LIMIT = 1;
+
+    /// Long, because a fetch that is given up may still lock records. The wait for a stopped node ends earlier.
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /// Locks records that are available now.
+    ///
+    /// @param partitions in the order in which they should be read
+    ShareFetchResponseData fetch(int node, List<PartitionId> partitions, Uuid lease, int lockMs, int max, int maxBytes)
+            throws UnansweredException, InterruptedException {
+        var request = fetchRequest(partitions, lease)
+                .setMaxRecords(max)
+                .setBatchSize(max)
+                .setMaxBytes(maxBytes);
+        LeaseField.write(new LeaseField.Lease(lockMs, LeaseField.OF_GROUP, false), request);
+        return kafka.send(node, ApiKeys.SHARE_FETCH, VERSION, request, ShareFetchResponseData.class, TIMEOUT);
+    }
+
+    /// Waits until one of the partitions may have records, and locks none.
+    ShareFetchResponseData probe(int node, List<PartitionId> partitions, Duration maxWait)
+            throws UnansweredException, InterruptedException {
+        var request = fetchRequest(partitions, Uuid.randomUuid())
+                .setMaxRecords(1)
+                .setBatchSize(1)
+                .setMaxBytes(1)
+                .setMaxWaitMs((int) maxWait.toMillis());
+        LeaseField.write(new LeaseField.Lease(LeaseField.OF_GROUP, LeaseField.OF_GROUP, true), request);
+        return kafka.send(node, ApiKeys.SHARE_FETCH, VERSION, request, ShareFetchResponseData.class, TIMEOUT);
+    }
+
+    private ShareFetchRequestData fetchRequest(List<PartitionId> partitions, Uuid lease) {
+        var request = new ShareFetchRequestData()
+                .setGroupId(group)
+                .setMemberId(lease.toString())
+                .setMinBytes(1)
+                .setShareAcquireMode(RECORD_LIMIT);
+        for (var partition : partitions) {
+            var topic = request.topics().find(partition.topicId());
+            if (topic == null) {
+                topic = new FetchTopic().setTopicId(partition.topicId());
+                request.topics().add(topic);
+            }
+            topic.partitions().add(new FetchPartition().setPartitionIndex(partition.index()));
+        }
+        return request;
+    }
+
+    /// Acknowledges all of the records, or none.
+    ///
+    /// @param offsets ascending, each once
+    Errors acknowledge(int node, PartitionId partition, Uuid lease, List<Long> offsets, Acknowledgement what)
+            throws UnansweredException, InterruptedException {
+        var topic = new AcknowledgeTopic().setTopicId(partition.topicId());
+        topic.partitions()
+                .add(new AcknowledgePartition()
+                        .setPartitionIndex(partition.index())
+                        .setAcknowledgementBatches(batches(offsets, typeOf(what))));
+        var request = new ShareAcknowledgeRequestData()
+                .setGroupId(group)
+                .setMemberId(lease.toString())
+                .setIsRenewAck(what instanceof Acknowledgement.Renew);
+        request.topics().add(topic);
+        int lockMs = what instanceof Acknowledgement.Renew renew ? renew.lockMs() : LeaseField.OF_GROUP;
+        int delayMs = what instanceof Acknowledgement.Release release ? release.delayMs() : LeaseField.OF_GROUP;
+        LeaseField.write(new LeaseField.Lease(lockMs, delayMs, false), request);
+        var response = kafka.send(
+                node, ApiKeys.SHARE_ACKNOWLEDGE, VERSION, request, ShareAcknowledgeResponseData.class, TIMEOUT);
+        if (response.errorCode() != Errors.NONE.code()) return Errors.forCode(response.errorCode());
+        return Errors.forCode(
+                response.responses().iterator().next().partitions().getFirst().errorCode());
+    }
+
+    /// One batch for each run of consecutive offsets.
+    private static List<AcknowledgementBatch> batches(List<Long> offsets, byte type) {
+        var batches = new ArrayList<AcknowledgementBatch>();
+        for (long offset : offsets) {
+            if (batches.isEmpty() || batches.getLast().lastOffset() != offset - 1)
+                batches.add(new AcknowledgementBatch().setFirstOffset(offset).setAcknowledgeTypes(List.of(type)));
+            batches.getLast().setLastOffset(offset);
+        }
+        return batches;
+    }
+
+    /// The number in Kafka's protocol.
+    private static byte typeOf(Acknowledgement what) {
+        return switch (what) {
+            case Acknowledgement.Gap _ -> 0;
+            case Acknowledgement.Accept _ -> 1;
+            case Acknowledgement.Release _ -> 2;
+            case Acknowledgement.Reject _ -> 3;
+            case Acknowledgement.Renew _ -> 4;
+        };
+    }
+
+    /// What an error that concerns the whole group stands for.
+    ///
+    /// @param message of the response
+    Failure refusal(Errors code, @Nullable String message) throws InterruptedException {
+        var reason = code == Errors.GROUP_AUTHORIZATION_FAILED
+                ? new MissingRight(kafka.user(), Operation.READ, ResourceType.GROUP, group).message()
+                : message;
+        return Failure.Refused.of(code, Optional.ofNullable(reason), "group " + group);
+    }
+}

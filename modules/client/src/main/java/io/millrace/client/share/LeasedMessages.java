@@ -1,0 +1,141 @@
+package io.millrace.client.share;
+
+import io.millrace.client.ClientException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The messages that one request has locked. They are decompressed page by page, since all of them together may be
+/// far larger than their batches. It must be closed. One thread at a time may use it.
+public final class LeasedMessages implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeasedMessages.class);
+
+    /// A page ends with the message that reaches this size.
+    private static final int PAGE_BYTES = 256 << 10;
+
+    /// A page is in memory as messages, as text and as JSON.
+    private static final int COPIES_OF_PAGE = 3;
+
+    private final LeaseRequests requests;
+    private final ReceiveMemory memory;
+    private final Uuid lease = Uuid.randomUuid();
+    private final List<AcquiredBatches> partitions = new ArrayList<>();
+
+    /// The index of the partition that is being read.
+    private int current;
+
+    /// Read ahead by [#hasNext].
+    private @Nullable LeasedMessage next;
+
+    private int count;
+    private long batchBytes;
+    private long reservedBytes;
+    private int lockMs;
+    private boolean isDelivered;
+
+    LeasedMessages(LeaseRequests requests, ReceiveMemory memory) {
+        this.requests = requests;
+        this.memory = memory;
+    }
+
+    /// Whether there is another page.
+    public boolean hasNext() {
+        while (next == null && current < partitions.size()) {
+            next = partitions.get(current).next();
+            if (next == null) current++;
+        }
+        return next != null;
+    }
+
+    /// The next messages; empty after the last page.
+    public List<LeasedMessage> nextPage() {
+        var page = new ArrayList<LeasedMessage>();
+        long pageBytes = 0;
+        while (pageBytes < PAGE_BYTES && hasNext()) {
+            var leased = Objects.requireNonNull(next);
+            next = null;
+            page.add(leased);
+            pageBytes += leased.message().sizeBytes();
+        }
+        resize(batchBytes + COPIES_OF_PAGE * pageBytes);
+        return page;
+    }
+
+    /// For how long the leaders have locked the messages.
+    public int lockMs() {
+        return lockMs;
+    }
+
+    /// The worker has got all pages. Without this, [#close] releases the messages.
+    public void onDelivered() {
+        isDelivered = true;
+    }
+
+    @Override
+    public void close() {
+        var gaps = new HashSet<Receipt>();
+        var lost = new ArrayList<Receipt>();
+        for (var partition : partitions) {
+            partition.close();
+            gaps.addAll(partition.gaps());
+            if (!isDelivered) lost.addAll(partition.receipts());
+        }
+        partitions.clear();
+        resize(0);
+        lost.removeAll(gaps);
+        acknowledge(gaps, new Acknowledgement.Gap());
+        acknowledge(lost, new Acknowledgement.Release(0));
+    }
+
+    /// If this fails, the locks run out, and the records are delivered again.
+    private void acknowledge(Collection<Receipt> receipts, Acknowledgement what) {
+        if (receipts.isEmpty()) return;
+        try {
+            var failures = new Acknowledger(requests, what).acknowledge(receipts);
+            if (!failures.isEmpty()) LOG.debug("group {}: {} failed for {}", requests.group(), what, failures);
+        } catch (ClientException e) {
+            LOG.debug("group {}: {} failed", requests.group(), what, e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    Uuid lease() {
+        return lease;
+    }
+
+    /// Waits until there is memory for fetches of this size.
+    void reserve(int bytes) throws ClientException, InterruptedException {
+        memory.reserve(bytes);
+        reservedBytes += bytes;
+    }
+
+    void add(AcquiredBatches partition, int lockedForMs) {
+        lockMs = partitions.isEmpty() ? lockedForMs : Math.min(lockMs, lockedForMs);
+        partitions.add(partition);
+        count += partition.count();
+        batchBytes += partition.sizeBytes();
+        if (batchBytes > reservedBytes) resize(batchBytes);
+    }
+
+    /// The number of locked offsets.
+    int count() {
+        return count;
+    }
+
+    long batchBytes() {
+        return batchBytes;
+    }
+
+    private void resize(long usedBytes) {
+        memory.resize(reservedBytes, usedBytes);
+        reservedBytes = usedBytes;
+    }
+}

@@ -1,0 +1,146 @@
+package io.millrace.client.share;
+
+import io.millrace.client.KafkaSession;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.read.Wakeup;
+import io.millrace.model.PartitionId;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The requests of one member that wait for messages. One thread for each leader sends probes for all of them, and
+/// calls the request that has waited longest. So waiting requests cost the leaders nothing, and a new message
+/// wakes one request. Any thread may use this.
+final class WaitingReceives {
+
+    /// A probe ends after this time, to follow new leaders and partitions.
+    private static final Duration PROBE_TIME = Duration.ofMillis(500);
+
+    /// For how long the next probe waits for the fetch of a request that was called.
+    private static final long FETCH_TIMEOUT_MS = 100;
+
+    /// A probe may report what no fetch gets, such as an error. Then the pause before the next probe doubles up to
+    /// here.
+    private static final long MAX_PAUSE_MS = 100;
+
+    /// One wait of a request.
+    static final class Waiter {
+
+        private final KafkaSession kafka;
+        private final Wakeup wakeup;
+        private final BlockingQueue<Boolean> outcome = new ArrayBlockingQueue<>(1);
+
+        /// Written by the thread of a leader, read by that of the request.
+        private volatile boolean isCalled;
+
+        private Waiter(KafkaSession kafka, Wakeup wakeup) {
+            this.kafka = kafka;
+            this.wakeup = wakeup;
+        }
+
+        /// Whether the request should fetch, and then call [#onFetched].
+        boolean isCalled() {
+            return isCalled;
+        }
+
+        void onFetched(boolean hasMessages) {
+            outcome.add(hasMessages);
+        }
+    }
+
+    private final ShareMember member;
+
+    /// In the order of their arrival. This and the following are guarded by `this`.
+    private final SequencedSet<Waiter> waiters = new LinkedHashSet<>();
+
+    /// The leaders that have a thread.
+    private final Set<Integer> probed = new HashSet<>();
+
+    WaitingReceives(ShareMember member) {
+        this.member = member;
+    }
+
+    /// Adds a request, until it is called or removed.
+    synchronized Waiter add(KafkaSession kafka, Wakeup wakeup) {
+        var waiter = new Waiter(kafka, wakeup);
+        waiters.add(waiter);
+        followLeaders(waiter);
+        return waiter;
+    }
+
+    synchronized void remove(Waiter waiter) {
+        waiters.remove(waiter);
+    }
+
+    /// Starts the threads for new leaders. All requests call this now and then, and the first does it.
+    synchronized void followLeaders(Waiter waiter) {
+        if (waiters.isEmpty() || !waiters.getFirst().equals(waiter)) return;
+        for (int leader : member.assignment().byLeader(waiter.kafka.image(), 0).keySet())
+            if (probed.add(leader))
+                Thread.ofVirtual().name("probes of node " + leader).start(() -> watch(leader));
+    }
+
+    /// Wakes all requests, without calling them.
+    synchronized void wakeAll() {
+        for (var waiter : waiters) waiter.wakeup.wake();
+    }
+
+    private record Probe(LeaseRequests requests, List<PartitionId> partitions) {}
+
+    private void watch(int leader) {
+        try {
+            long pauseMs = 0;
+            for (var probe = nextProbe(leader); probe != null; probe = nextProbe(leader)) {
+                boolean isInVain = hasNews(leader, probe) && !callFirst();
+                pauseMs = isInVain ? Math.clamp(2 * pauseMs, 1, MAX_PAUSE_MS) : 0;
+                if (isInVain) Thread.sleep(pauseMs);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Null if nobody waits for this node: then its thread ends.
+    private synchronized @Nullable Probe nextProbe(int leader) {
+        if (!waiters.isEmpty()) {
+            var kafka = waiters.getFirst().kafka;
+            var partitions = member.assignment().byLeader(kafka.image(), 0).get(leader);
+            if (partitions != null)
+                return new Probe(new LeaseRequests(kafka, member.key().group()), partitions);
+        }
+        probed.remove(leader);
+        return null;
+    }
+
+    /// Whether a request should fetch. After an error, too: the request finds out what it means.
+    private static boolean hasNews(int leader, Probe probe) throws InterruptedException {
+        try {
+            var response = probe.requests().probe(leader, probe.partitions(), PROBE_TIME);
+            return response.errorCode() != Errors.NONE.code()
+                    || !response.responses().isEmpty();
+        } catch (UnansweredException _) {
+            return true;
+        }
+    }
+
+    /// Returns false if the request has found nothing. Without the wait for its fetch, the next probe would report
+    /// the same message.
+    private boolean callFirst() throws InterruptedException {
+        Waiter first;
+        synchronized (this) {
+            if (waiters.isEmpty()) return true;
+            first = waiters.removeFirst();
+            first.isCalled = true;
+        }
+        first.wakeup.wake();
+        return !Boolean.FALSE.equals(first.outcome.poll(FETCH_TIMEOUT_MS, TimeUnit.MILLISECONDS));
+    }
+}

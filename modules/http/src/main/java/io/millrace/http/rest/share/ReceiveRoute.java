@@ -1,0 +1,75 @@
+package io.millrace.http.rest.share;
+
+import io.millrace.client.share.ReceiveOptions;
+import io.millrace.client.share.ShareClient;
+import io.millrace.http.rest.message.RecordDecoder;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RequestJson;
+import io.millrace.http.rest.route.RestRequest;
+import io.millrace.http.rest.route.RestResponse;
+import io.millrace.http.rest.route.Route;
+import io.millrace.json.JsonFields;
+import io.millrace.wire.LeaseField;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+
+/// `POST /api/v1/share-groups/{group}/receive`: locks messages for a worker, and returns them with their receipts.
+public final class ReceiveRoute implements Route {
+
+    private static final String EXAMPLE =
+            "for example {\"topics\": [\"jobs\"], \"max\": 10, \"wait_ms\": 20000, \"lock_ms\": 60000, \"decode\": false}";
+
+    /// The body stays in memory while the request waits.
+    private static final int MAX_BODY_BYTES = 32 << 10;
+
+    private static final int MAX_TOPICS = 100;
+    private static final int DEFAULT_WAIT_MS = 1_000;
+    private static final int MAX_WAIT_MS = 300_000;
+    private static final byte[] NO_FIELDS = {'{', '}'};
+
+    private record Body(ReceiveOptions options, boolean isDecoded) {}
+
+    private final ShareClient client;
+    private final RecordDecoder decoder;
+
+    public ReceiveRoute(ShareClient client, RecordDecoder decoder) {
+        this.client = client;
+        this.decoder = decoder;
+    }
+
+    @Override
+    public RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
+        var group = ShareRequest.group(request);
+        var bytes = ShareRequest.body(request, MAX_BODY_BYTES);
+        var body = RequestJson.parse(bytes.length == 0 ? NO_FIELDS : bytes, EXAMPLE, json -> read(group, json));
+        var messages = client.receive(request.kafka(), body.options(), request.watchClient());
+        if (!messages.hasNext()) {
+            messages.close();
+            return RestResponse.json(
+                    200,
+                    out -> out.startObject().startArray("messages").endArray().endObject());
+        }
+        return new ReceivedMessages(group, messages, request.kafka(), body.isDecoded() ? decoder : null).respond();
+    }
+
+    private static Body read(String group, JsonFields<Problem> json) throws Problem {
+        Set<String> topics = Set.of(group);
+        int max = 1;
+        long waitMs = DEFAULT_WAIT_MS;
+        int lockMs = LeaseField.OF_GROUP;
+        boolean isDecoded = false;
+        for (var name = json.nextField(); name != null; name = json.nextField()) {
+            switch (name) {
+                case "topics" -> topics = Set.copyOf(json.texts(MAX_TOPICS));
+                case "max" -> max = (int) json.number(1, ShareRequest.MAX_MESSAGES);
+                case "wait_ms" -> waitMs = json.number(MAX_WAIT_MS);
+                case "lock_ms" -> lockMs = ShareRequest.lockMs(json);
+                case "decode" -> isDecoded = json.flag();
+                default -> throw json.unknownField();
+            }
+        }
+        if (topics.isEmpty()) throw json.invalid("topics is empty; without it, the topic has the name of the group");
+        return new Body(new ReceiveOptions(group, topics, max, Duration.ofMillis(waitMs), lockMs), isDecoded);
+    }
+}

@@ -1,0 +1,84 @@
+package io.millrace.http.rest.share;
+
+import io.millrace.client.KafkaSession;
+import io.millrace.client.share.LeasedMessage;
+import io.millrace.client.share.LeasedMessages;
+import io.millrace.http.rest.message.DecodedMessages;
+import io.millrace.http.rest.message.MessageWriter;
+import io.millrace.http.rest.message.RecordDecoder;
+import io.millrace.http.rest.route.RestResponse;
+import io.millrace.http.rest.route.StreamedBody;
+import io.millrace.json.JsonOutput;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/// Writes the messages of a receive as JSON, page by page. If the client does not get all of them, they are
+/// released.
+final class ReceivedMessages implements StreamedBody {
+
+    private final String group;
+    private final LeasedMessages messages;
+    private final KafkaSession kafka;
+    private final @Nullable RecordDecoder decoder;
+    private final JsonOutput json = new JsonOutput().startObject().startArray("messages");
+
+    /// @param decoder null if the client does not want messages decoded by their schemas
+    ReceivedMessages(String group, LeasedMessages messages, KafkaSession kafka, @Nullable RecordDecoder decoder) {
+        this.group = group;
+        this.messages = messages;
+        this.kafka = kafka;
+        this.decoder = decoder;
+    }
+
+    /// Prepares the first page before the status is sent, so that its failure can still be reported.
+    RestResponse respond() throws InterruptedException {
+        try {
+            addPage();
+        } catch (InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+        return RestResponse.stream(RestResponse.JSON, this);
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+        try {
+            while (messages.hasNext()) {
+                out.write(json.takeBytes());
+                addPage();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("this node is stopping");
+        }
+        json.endArray().field("lock_ms", messages.lockMs()).endObject().newLine();
+        StreamedBody.send(out, json.toBytes());
+        messages.onDelivered();
+    }
+
+    private void addPage() throws InterruptedException {
+        var page = messages.nextPage();
+        var decoded = decoder == null
+                ? null
+                : new DecodedMessages(
+                        decoder,
+                        kafka,
+                        page.stream().map(LeasedMessage::message).toList());
+        for (int i = 0; i < page.size(); i++) {
+            var leased = page.get(i);
+            MessageWriter.writeFields(leased.topic(), leased.message(), json.startObject());
+            if (decoded != null) decoded.writeOne(i, "decoded", json);
+            json.field("receipt", leased.receipt().encode(group))
+                    .field("delivery_count", leased.deliveryCount())
+                    .endObject();
+        }
+    }
+
+    @Override
+    public void close() {
+        messages.close();
+    }
+}
