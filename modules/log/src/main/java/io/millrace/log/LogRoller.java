@@ -42,7 +42,7 @@ final class LogRoller {
         if (sizeBytes > Integer.MAX_VALUE) return true;
         if (baseOffset + batch.lastOffsetDelta() - active.baseOffset() > Integer.MAX_VALUE) return true;
         // this marker follows offsets without records; consumers need both in one response, which has one segment
-        if (batch.isControl() && !batch.hasProducerId()) return false;
+        if (batch.isMarker() && !batch.hasProducerId()) return false;
         if (sizeBytes > config.segmentBytes()) return true;
         if (active.offsetIndexBytes() + OffsetIndex.ENTRY_BYTES > config.segmentIndexBytes()) return true;
         long ageMs = TimeUnit.NANOSECONDS.toMillis(nowNs - active.firstAppendNs());

@@ -2,6 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.model.record.LogRecord;
 import java.util.List;
+import java.util.Set;
 
 /// The options of a produce request.
 ///
@@ -12,17 +13,19 @@ import java.util.List;
 ///                  any. For a writer whose batch depends on all records before it
 /// @param withheld  the records that were taken out of the batch; see [PartitionExtension#withhold]
 /// @param isFromNode whether a node sends the batch, as it does with dead letters
+/// @param addressees the share groups for which the batch may have [AddressedRecords]
 public record AppendOptions(
         short acks,
         long timeoutMs,
         TransactionVerifier verifier,
         long logEnd,
         List<LogRecord> withheld,
-        boolean isFromNode) {
+        boolean isFromNode,
+        Set<String> addressees) {
 
     /// For a batch that has all its records.
     public AppendOptions(short acks, long timeoutMs, TransactionVerifier verifier, long logEnd) {
-        this(acks, timeoutMs, verifier, logEnd, List.of(), false);
+        this(acks, timeoutMs, verifier, logEnd, List.of(), false, Set.of());
     }
 
     /// For a batch that may follow on any other.
@@ -37,11 +40,16 @@ public record AppendOptions(
 
     /// The same options for a batch out of which these records were taken.
     public AppendOptions withWithheld(List<LogRecord> records) {
-        return new AppendOptions(acks, timeoutMs, verifier, logEnd, records, isFromNode);
+        return new AppendOptions(acks, timeoutMs, verifier, logEnd, records, isFromNode, addressees);
     }
 
     /// The same options for a batch that a node sends.
     public AppendOptions fromNode() {
-        return new AppendOptions(acks, timeoutMs, verifier, logEnd, withheld, true);
+        return new AppendOptions(acks, timeoutMs, verifier, logEnd, withheld, true, addressees);
+    }
+
+    /// The same options for a batch of a redrive, which may have records for these share groups.
+    public AppendOptions withAddressees(Set<String> groups) {
+        return new AppendOptions(acks, timeoutMs, verifier, logEnd, withheld, isFromNode, groups);
     }
 }

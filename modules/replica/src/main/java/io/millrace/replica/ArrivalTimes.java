@@ -16,7 +16,7 @@ final class ArrivalTimes {
 
     /// Whether the records of a batch expire, and have the timestamps of their producer.
     static boolean applyTo(RecordBatch batch, TopicConfig config) {
-        return config.ttlMs() >= 0 && !config.isLogAppendTime() && !batch.isControl();
+        return config.ttlMs() >= 0 && !config.isLogAppendTime();
     }
 
     /// `valid` itself if no record needs the time. Otherwise the batch is built again, and may exceed
@@ -57,7 +57,7 @@ final class ArrivalTimes {
 
     private static BatchBuilder builderLike(RecordBatch batch) {
         var builder = new BatchBuilder().producer(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
-        if (batch.isRedriven()) return builder.redriven(false);
+        if (batch.isRedriven()) return builder.redriven(batch.isAddressed());
         return batch.isTransactional() ? builder.transactional() : builder;
     }
 

@@ -16,6 +16,7 @@ import io.millrace.replica.AppendResult.Refused;
 import io.millrace.replica.TopicConfig.SchemaValidation;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Validates the batch of a produce request: its header, and with `record.validation=full` every record. Stamps
@@ -102,13 +103,13 @@ public final class BatchValidator {
             var refusal = tooLarge(batch, config);
             return Cancellations.isSmall(batch) ? unlessCancellations(refusal, batch, config) : refusal;
         }
-        if (batch.isControl()) return new Invalid(Errors.INVALID_RECORD, "clients may not write control batches");
+        if (batch.isMarker()) return new Invalid(Errors.INVALID_RECORD, "clients may not write control batches");
         if (batch.baseOffset() != 0) {
             return new Invalid(
                     Errors.INVALID_RECORD, "a producer's batch has base offset 0, not " + batch.baseOffset());
         }
         if (config.schemaValidation() != SchemaValidation.OFF) return new Unfinished(batch, true);
-        if (isLong(batch, config)) return new Unfinished(batch, false);
+        if (batch.isAddressed() || isLong(batch, config)) return new Unfinished(batch, false);
         try {
             return finish(batch, config, records, true, filters);
         } catch (RecordsTooLarge e) {
@@ -134,8 +135,14 @@ public final class BatchValidator {
     }
 
     /// Validates the records of an [Unfinished] batch, however long that takes. Not on an event loop.
-    Result finish(RecordBatch batch, TopicConfig config, List<HeaderFilter> filters) {
-        var result = finishWithoutSchemas(batch, config, filters);
+    ///
+    /// @param addressees see [AppendOptions#addressees]
+    Result finish(RecordBatch batch, TopicConfig config, List<HeaderFilter> filters, Set<String> addressees) {
+        if (batch.isAddressed()) {
+            var flaw = AddressedBatchCheck.flaw(batch, codecs.reader(), addressees, config.isCompacted());
+            if (flaw.isPresent()) return new Invalid(Errors.INVALID_RECORD, flaw.get());
+        }
+        var result = finishWithoutSchemas(batch, config, batch.isAddressed() ? List.of() : filters);
         var validation = config.schemaValidation();
         return result instanceof Valid valid && validation != SchemaValidation.OFF
                 ? SchemaValidator.validate(batch, valid, codecs.reader(), schemas, topic, config)
@@ -187,7 +194,10 @@ public final class BatchValidator {
             if (isOnLoop && isLongToRewrite(valid.batch())) return new Unfinished(batch, false);
             result = ArrivalTimes.add(valid, config, codecs, nowMs);
         }
-        return result instanceof Valid valid ? extensions.withhold(valid, config, nowMs) : result;
+        // a redriven record was delivered before, so it is not delayed again
+        return result instanceof Valid valid && !batch.isRedriven()
+                ? extensions.withhold(valid, config, nowMs)
+                : result;
     }
 
     /// Consumers never get a cancellation, so the limits of the topic for timestamps and sizes do not apply to it.
@@ -195,6 +205,7 @@ public final class BatchValidator {
         var code = invalid.refusal().code();
         boolean isExempt = (code == Errors.INVALID_TIMESTAMP || code == Errors.MESSAGE_TOO_LARGE)
                 && config.allowsDelays()
+                && !batch.isRedriven()
                 && batch.baseOffset() == 0
                 && Cancellations.fill(batch, 0, codecs.reader());
         return isExempt ? extensions.withhold(new Valid(batch), config, clock.wallMs()) : invalid;

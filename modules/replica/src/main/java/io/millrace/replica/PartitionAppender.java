@@ -104,13 +104,15 @@ final class PartitionAppender implements PartitionExtension.Host {
                     release);
         }
         var filters = extensions.filters();
-        var result =
-                validate(() -> validator.validate(records, partition.config(), replication.recordValidator(), filters));
+        var config = options.isFromNode() ? partition.config().forDeadLetters() : partition.config();
+        var result = validate(() -> validator.validate(records, config, replication.recordValidator(), filters));
         if (validations.isEmpty() && !(result instanceof BatchValidator.Unfinished))
             return append(result, options, release);
-        var config = partition.config();
         return validations.add(
-                result, batch -> validate(() -> validator.finish(batch, config, filters)), options, release);
+                result,
+                batch -> validate(() -> validator.finish(batch, config, filters, options.addressees())),
+                options,
+                release);
     }
 
     /// A failure to parse the bytes of a client must not affect the appends of others, so any exception becomes an

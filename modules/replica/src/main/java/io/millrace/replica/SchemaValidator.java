@@ -1,5 +1,6 @@
 package io.millrace.replica;
 
+import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.DueTime;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -56,7 +57,8 @@ final class SchemaValidator implements Consumer<LogRecord> {
             TopicConfig config) {
         var validator = new SchemaValidator(schemas, topic, config, valid.withheld());
         try {
-            reader.read(batch, validator);
+            reader.read(
+                    batch, record -> validator.accept(batch.isAddressed() ? AddressedRecords.content(record) : record));
         } catch (MalformedRecords e) {
             return new BatchValidator.Invalid(Errors.INVALID_RECORD, String.valueOf(e.getMessage()));
         }

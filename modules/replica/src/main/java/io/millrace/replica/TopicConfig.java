@@ -49,6 +49,9 @@ public record TopicConfig(
         FULL
     }
 
+    /// The size of the largest array.
+    private static final int MAX_BYTES = Integer.MAX_VALUE - 8;
+
     /// All records are delivered at once.
     static final long NO_DELAYS = -1;
 
@@ -83,6 +86,27 @@ public record TopicConfig(
                 SchemaValidation.valueOf(
                         values.get(TopicSettings.SCHEMA_VALIDATION).toUpperCase(Locale.ROOT)),
                 isCompacted ? List.of() : values.get(TopicSettings.RETENTION_CONSUMERS));
+    }
+
+    /// The settings for the dead letters that nodes write. Their source has accepted the records, and may delete
+    /// them next, so no limit on their size or schema refuses them here.
+    TopicConfig forDeadLetters() {
+        return new TopicConfig(
+                log,
+                codec,
+                codecLevel,
+                MAX_BYTES,
+                isLogAppendTime,
+                timestampAfterMs,
+                timestampBeforeMs,
+                isCompacted,
+                validatesRecords,
+                MAX_BYTES,
+                delayMs,
+                hadDelays,
+                ttlMs,
+                SchemaValidation.OFF,
+                consumers);
     }
 
     /// Whether producers may delay records.

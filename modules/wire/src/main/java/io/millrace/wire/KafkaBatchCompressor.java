@@ -95,7 +95,9 @@ public final class KafkaBatchCompressor implements BatchCompressor {
                             toBytes(record.key()),
                             toBytes(record.value()),
                             toKafkaHeaders(record)));
-            return builder.build().buffer();
+            var recompressed = builder.build().buffer();
+            new RecordBatch(recompressed, 0).copyRedriveFlags(batch);
+            return recompressed;
         }
     }
 

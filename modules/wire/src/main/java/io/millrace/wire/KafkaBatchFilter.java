@@ -35,11 +35,13 @@ public final class KafkaBatchFilter implements BatchFilter {
 
                 @Override
                 public void accept(LogRecord record) {
-                    if (kept.get(index++)) append(builder, batch.isControl(), record);
+                    if (kept.get(index++)) append(builder, batch.isMarker(), record);
                 }
             });
             builder.overrideLastOffset(batch.lastOffset());
-            return builder.build().buffer();
+            var filtered = builder.build().buffer();
+            new RecordBatch(filtered, 0).copyRedriveFlags(batch);
+            return filtered;
         } catch (IllegalArgumentException e) {
             throw new MalformedRecords("batch at offset " + batch.baseOffset() + ": " + e.getMessage(), e);
         }
@@ -58,17 +60,17 @@ public final class KafkaBatchFilter implements BatchFilter {
                 batch.producerEpoch(),
                 batch.baseSequence(),
                 batch.isTransactional(),
-                batch.isControl(),
+                batch.isMarker(),
                 batch.partitionLeaderEpoch(),
                 buffer.limit(),
                 deleteHorizonMs);
     }
 
-    private static void append(MemoryRecordsBuilder builder, boolean isControl, LogRecord record) {
+    private static void append(MemoryRecordsBuilder builder, boolean isMarker, LogRecord record) {
         var headers = KafkaBatchCompressor.toKafkaHeaders(record);
         var key = record.key();
         var value = record.value();
-        if (isControl) {
+        if (isMarker) {
             builder.appendControlRecordWithOffset(
                     record.offset(), new SimpleRecord(record.timestampMs(), key, value, headers));
         } else {

@@ -207,9 +207,20 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
 
     private Promise<AppendResult> append(Shard shard, PartitionBatch batch, RequestOptions options, Runnable release) {
         var transactionalId = options.transactionalId();
-        var appendOptions = transactionalId == null
-                ? options.appendOptions()
-                : withVerifier(shard, batch, options, transactionalId);
+        if (transactionalId == null) return append(shard, batch, options.appendOptions(), options, release);
+        var verified = withVerifier(shard, batch, options, transactionalId);
+        if (!RedrivenBatches.isRedriven(batch.records())) return append(shard, batch, verified, options, release);
+        var refusal = RedrivenBatches.refusal(shard.image(), transactionalId);
+        if (refusal != null) {
+            release.run();
+            return Promise.completed(refusal);
+        }
+        var addressees = RedrivenBatches.addressees(shard.image(), transactionalId, batch.topicId());
+        return append(shard, batch, verified.withAddressees(addressees), options, release);
+    }
+
+    private static Promise<AppendResult> append(
+            Shard shard, PartitionBatch batch, AppendOptions appendOptions, RequestOptions options, Runnable release) {
         var open = shard.partitionIfOpen(batch.topicId(), batch.index());
         if (open != null) return append(open, batch.records(), appendOptions, options, release);
         return shard.find(batch.topicId(), batch.index()).flatMap(found -> switch (found) {

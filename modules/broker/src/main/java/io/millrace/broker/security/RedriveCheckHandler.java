@@ -1,5 +1,7 @@
 package io.millrace.broker.security;
 
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.rights.RedriveRights;
 import io.millrace.model.Promise;
 import io.millrace.model.access.AccessRules;
@@ -8,6 +10,7 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.RedriveCheckField;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.jspecify.annotations.Nullable;
@@ -29,22 +32,34 @@ public final class RedriveCheckHandler implements ApiHandler<MetadataRequestData
 
     @Override
     public Promise<MetadataResponseData> handle(RequestContext context, MetadataRequestData request) {
-        var obstacle = RedriveCheckField.deadLetterTopic(request).flatMap(topic -> obstacle(context, request, topic));
-        if (obstacle.isEmpty()) return metadata.handle(context, request);
+        var deadLetters = RedriveCheckField.deadLetterTopic(request);
+        if (deadLetters.isEmpty()) return metadata.handle(context, request);
+        var source = sourceOf(request);
+        boolean mayRead = context.access().allowsForTopic(Operation.READ, deadLetters.get());
+        var image = context.image();
+        var obstacle = source.flatMap(name -> obstacle(image, mayRead, deadLetters.get(), name));
+        var addressees = source.filter(_ -> mayRead)
+                .map(name -> RedriveRights.addressees(image, deadLetters.get(), name))
+                .orElse(Set.of());
         return metadata.handle(context, request).map(response -> {
-            RedriveCheckField.writeObstacle(obstacle.get(), response);
+            obstacle.ifPresent(reason -> RedriveCheckField.writeObstacle(reason, response));
+            if (image.level().includes(ClusterLevel.QUEUES)) RedriveCheckField.writeAddressees(addressees, response);
             return response;
         });
     }
 
-    private Optional<String> obstacle(RequestContext context, MetadataRequestData request, String deadLetters) {
+    /// The source is not in the request any more if the client may not describe it: then it cannot write either.
+    private static Optional<String> sourceOf(MetadataRequestData request) {
         var topics = request.topics();
-        // the source is not in the request any more if the client may not describe it: then it cannot write either
-        if (rules == null || topics == null || topics.size() != 1) return Optional.empty();
-        var source = topics.getFirst().name();
-        if (source == null) return Optional.empty();
-        return context.access().allowsForTopic(Operation.READ, deadLetters)
-                ? RedriveRights.obstacle(rules, context.image(), deadLetters, source)
+        return topics == null || topics.size() != 1
+                ? Optional.empty()
+                : Optional.ofNullable(topics.getFirst().name());
+    }
+
+    private Optional<String> obstacle(ClusterImage image, boolean mayRead, String deadLetters, String source) {
+        if (rules == null) return Optional.empty();
+        return mayRead
+                ? RedriveRights.obstacle(rules, image, deadLetters, source)
                 : Optional.of("the user may not read the dead letters");
     }
 }

@@ -10,6 +10,8 @@ import io.millrace.cli.command.TimestampFormat;
 import io.millrace.cli.records.Codec;
 import io.millrace.cli.records.RecordPrinter;
 import io.millrace.json.Json;
+import io.millrace.model.record.AddressedRecords;
+import io.millrace.model.record.LogRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -238,15 +240,14 @@ final class LogDump extends CliCommand {
 
     private String recordText(Record record, boolean control) {
         var time = TimestampFormat.formatUtc(record.timestamp());
-        if (control) {
-            return "%d %s marker=%s".formatted(record.offset(), time, marker(record));
-        }
-        var line = new StringBuilder("%d %s key=%s value=%s"
-                .formatted(
-                        record.offset(),
-                        time,
-                        formatBytes(toArray(record.key())),
-                        formatBytes(toArray(record.value()))));
+        var stored = LogRecord.of(record.timestamp(), record.key(), record.value());
+        var group = control ? AddressedRecords.groupOf(stored) : null;
+        if (control && group == null) return "%d %s marker=%s".formatted(record.offset(), time, marker(record));
+        var content = group == null ? stored : AddressedRecords.content(stored);
+        var line = new StringBuilder("%d %s".formatted(record.offset(), time));
+        if (group != null) appendField(line, "group", Json.toJson(group));
+        appendField(line, "key", formatBytes(toArray(content.key())));
+        appendField(line, "value", formatBytes(toArray(content.value())));
         for (var header : record.headers()) {
             line.append(' ').append(header.key()).append(':').append(formatBytes(header.value()));
         }
@@ -308,11 +309,15 @@ final class LogDump extends CliCommand {
             while (records.hasNext()) {
                 var record = records.next();
                 var tree = Json.object("offset", record.offset(), "timestamp", record.timestamp());
-                if (batch.isControlBatch()) {
+                var stored = LogRecord.of(record.timestamp(), record.key(), record.value());
+                var group = batch.isControlBatch() ? AddressedRecords.groupOf(stored) : null;
+                if (batch.isControlBatch() && group == null) {
                     tree.put("marker", marker(record));
                 } else {
-                    RecordPrinter.putField(tree, "key", toArray(record.key()));
-                    RecordPrinter.putField(tree, "value", toArray(record.value()));
+                    var content = group == null ? stored : AddressedRecords.content(stored);
+                    if (group != null) tree.put("group", group);
+                    RecordPrinter.putField(tree, "key", toArray(content.key()));
+                    RecordPrinter.putField(tree, "value", toArray(content.value()));
                     tree.put("headers", RecordPrinter.headersToJson(record.headers()));
                 }
                 trees.add(tree);

@@ -36,7 +36,8 @@ record CommittedRecords(List<StoredMessage> messages, long nextOffset) {
                 next = aborted.peek();
             }
             if (batch.isControlBatch()) {
-                abortedProducers.remove(batch.producerId()); // its transaction ends here
+                // a marker ends its transaction; a batch for one share group has sequence numbers, and does not
+                if (batch.baseSequence() < 0) abortedProducers.remove(batch.producerId());
             } else if (!batch.isTransactional() || !abortedProducers.contains(batch.producerId())) {
                 try (var each = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
                     while (each.hasNext()) {

@@ -1,5 +1,6 @@
 package io.millrace.log.compaction;
 
+import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// - A tombstone (a record without a value) is kept like any other until the delete horizon has passed, which
 ///   its batch gets when this log first compacts it. A horizon that was copied from another replica is replaced: it
 ///   is by another clock, and readers here may just have read the record that the tombstone deletes.
+/// - An addressed record counts as the record that it carries, but never replaces an earlier record of its key.
 /// - Records of aborted transactions are removed. A transaction's marker is kept as long as any batch of the
 ///   transaction existed when this compaction began. After that it gets a delete horizon, and is removed once
 ///   that has passed.
@@ -93,7 +95,7 @@ public final class CleaningRules {
     /// @param endsSegment whether it is the last batch of a group that becomes one segment
     Verdict decide(RecordBatch batch, MarkerLookahead.Outcome outcome, boolean endsSegment) throws MalformedRecords {
         if (!isCleanable(batch)) return UNCHANGED;
-        if (batch.isControl()) return decideMarker(batch, endsSegment);
+        if (batch.isMarker()) return decideMarker(batch, endsSegment);
         if (batch.isTransactional()) {
             openTransactions.add(batch.producerId());
             if (outcome == MarkerLookahead.Outcome.UNKNOWN) return UNCHANGED;
@@ -134,7 +136,7 @@ public final class CleaningRules {
 
     private Verdict decideRecords(RecordBatch batch, boolean endsSegment) throws MalformedRecords {
         var selection = new RecordSelection(batch);
-        reader.read(batch, selection);
+        reader.read(batch, record -> selection.accept(batch.isAddressed() ? AddressedRecords.content(record) : record));
         boolean needsHorizon = selection.hasTombstone && !hasOwnHorizon(batch);
         if (selection.kept.isEmpty()) return emptiedOrDropped(batch, endsSegment);
         if (selection.kept.cardinality() == selection.recordCount && !needsHorizon) return UNCHANGED;
@@ -192,8 +194,8 @@ public final class CleaningRules {
     private static boolean mayBeRetried(RecordBatch batch, CleaningPlan.@Nullable RetriableBatches retriable) {
         if (retriable == null) return false;
         long from = batch.isTransactional() ? retriable.newestLastOffset() : retriable.oldestLastOffset();
-        if (from >= 0) return !batch.isControl() && batch.lastOffset() >= from;
-        return batch.isControl() && batch.producerEpoch() == retriable.producerEpoch();
+        if (from >= 0) return !batch.isMarker() && batch.lastOffset() >= from;
+        return batch.isMarker() && batch.producerEpoch() == retriable.producerEpoch();
     }
 
     private long newDeleteHorizonMs() {

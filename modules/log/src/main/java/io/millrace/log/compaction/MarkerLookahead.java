@@ -124,7 +124,7 @@ public final class MarkerLookahead {
             int left = STEP_BATCHES;
             while (left-- > 0 && cursor.next()) {
                 searchedEnd = cursor.nextOffset();
-                if (cursor.header().isControl()) addMarker(SegmentView.readBatch(file, cursor));
+                if (cursor.header().isMarker()) addMarker(SegmentView.readBatch(file, cursor));
             }
             if (!cursor.problem().isEmpty()) {
                 throw new ResumableBatchCursor.CorruptBatchException(

@@ -53,7 +53,7 @@ public final class OffsetMapBuilder {
     /// False when the batch has to be processed again, because the outcome of its transaction is still being
     /// searched for.
     private boolean process(RecordBatch batch) throws IOException, MalformedRecords {
-        if (batch.isControl()) {
+        if (batch.isMarker()) {
             markerLookahead.onProcessed(batch);
         } else if (batch.endOffset() > plan.firstDirtyOffset() && batch.recordCount() > 0) {
             var outcome = batch.isTransactional()
@@ -65,7 +65,10 @@ public final class OffsetMapBuilder {
                 return false;
             }
             switch (outcome) {
-                case COMMITTED -> reader.read(batch, new KeyCollector());
+                case COMMITTED -> {
+                    // only one group gets an addressed record, so it replaces no earlier record of its key
+                    if (!batch.isAddressed()) reader.read(batch, new KeyCollector());
+                }
                 case ABORTED -> {}
                 case UNKNOWN -> isStopped = true;
             }

@@ -84,7 +84,7 @@ public final class SegmentRewriter {
     private boolean process(RecordBatch batch, boolean isLast, CleanedSegment into)
             throws IOException, MalformedRecords {
         var outcome = MarkerLookahead.Outcome.COMMITTED;
-        if (batch.isControl()) {
+        if (batch.isMarker()) {
             markerLookahead.onProcessed(batch);
         } else if (batch.isTransactional() && rules.isCleanable(batch)) {
             var found = markerLookahead.outcomeOf(batch, batchCursor);

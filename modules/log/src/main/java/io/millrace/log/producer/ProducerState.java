@@ -64,7 +64,7 @@ final class ProducerState {
         }
         lastSeenNs = nowNs;
         lastTimestampMs = batch.maxTimestampMs();
-        if (batch.isControl()) {
+        if (batch.isMarker()) {
             txnFirstOffset = NONE;
             var marker = TransactionMarker.parse(batch);
             if (marker != null) coordinatorEpoch = marker.coordinatorEpoch();

@@ -57,7 +57,7 @@ public final class ProducerStateTable {
 
     /// Checks whether `batch` is new, a duplicate or invalid. Does not change the state.
     public Check check(RecordBatch batch) {
-        if (!batch.hasProducerId() || batch.isControl()) return FRESH;
+        if (!batch.hasProducerId() || batch.isMarker()) return FRESH;
         var state = findState(batch.producerId());
         if (state == null) return FRESH;
 

@@ -45,7 +45,7 @@ final class TransactionRecovery {
 
     private boolean hasMarkerSince(long committed) throws IOException {
         boolean[] hasMarker = {false};
-        BatchHeaderReplay.replay(segments, committed, recoveryPoint, (_, batch) -> hasMarker[0] |= batch.isControl());
+        BatchHeaderReplay.replay(segments, committed, recoveryPoint, (_, batch) -> hasMarker[0] |= batch.isMarker());
         return hasMarker[0];
     }
 

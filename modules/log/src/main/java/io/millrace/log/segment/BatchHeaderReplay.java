@@ -26,7 +26,7 @@ public final class BatchHeaderReplay {
             var cursor = segment.cursorAtOrBefore(from);
             while (cursor.next() && cursor.header().baseOffset() < end) {
                 if (cursor.header().endOffset() <= from) continue;
-                visitor.visit(segment, cursor.header().isControl() ? cursor.readBatch() : cursor.header());
+                visitor.visit(segment, cursor.header().isMarker() ? cursor.readBatch() : cursor.header());
             }
             if (!cursor.problem().isEmpty() && cursor.nextOffset() < end) {
                 throw new CorruptSegmentException(

@@ -54,7 +54,7 @@ public final class SegmentReindex {
             if (isTooFar) return "offset %d is too large for the segment".formatted(batch.lastOffset());
             if (checksCrc && !cursor.crcMatches()) return "wrong checksum";
             segment.addBatch(batch);
-            visitor.visit(batch.isControl() ? cursor.readBatch() : batch);
+            visitor.visit(batch.isMarker() ? cursor.readBatch() : batch);
         }
         return cursor.problem();
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 
 /// Decides whether dead letters may go to the topic that their headers name. Whoever may write to a dead-letter
@@ -28,11 +29,8 @@ public final class RedriveRights {
     ///
     /// @param redriven the dead-letter topic, or a view of it
     public static Optional<String> obstacle(AccessRules rules, ClusterImage image, String redriven, String source) {
-        var deadLetters =
-                image.view(redriven).map(view -> view.source(image).name()).orElse(redriven);
-        var known = image.topic(deadLetters)
-                .map(topic -> image.provenance().deadLetterSources(topic.id()))
-                .orElse(DeadLetterSources.NONE);
+        var deadLetters = withoutView(image, redriven);
+        var known = sourcesOf(image, deadLetters);
         var id = image.topic(source).map(Topic::id).orElse(Uuid.ZERO_UUID);
         boolean isSource = known.all().stream()
                 .anyMatch(each -> each.kind() != DeadLetterSource.Kind.CLAIMED
@@ -47,6 +45,28 @@ public final class RedriveRights {
         return canBeForged
                 ? Optional.of("somebody may write to %s who may not write to %s".formatted(deadLetters, source))
                 : Optional.empty();
+    }
+
+    /// The share groups whose records of `source` a node has put into a dead-letter topic. Only they can get dead
+    /// letters back alone: for any other name in a header, the records would never be delivered.
+    ///
+    /// @param redriven the dead-letter topic, or a view of it
+    public static Set<String> addressees(ClusterImage image, String redriven, String source) {
+        return sourcesOf(image, withoutView(image, redriven)).all().stream()
+                .filter(each -> each.kind() != DeadLetterSource.Kind.CLAIMED
+                        && each.topic().equals(source))
+                .map(DeadLetterSource::group)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static String withoutView(ClusterImage image, String name) {
+        return image.view(name).map(view -> view.source(image).name()).orElse(name);
+    }
+
+    private static DeadLetterSources sourcesOf(ClusterImage image, String deadLetters) {
+        return image.topic(deadLetters)
+                .map(topic -> image.provenance().deadLetterSources(topic.id()))
+                .orElse(DeadLetterSources.NONE);
     }
 
     /// One client for each combination of the ACLs of both topics. [Acl#ANYONE] stands for the users that no ACL

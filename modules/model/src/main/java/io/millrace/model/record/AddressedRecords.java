@@ -3,6 +3,7 @@ package io.millrace.model.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Records that only one share group gets: its dead letters, sent back to their topic.
@@ -14,6 +15,7 @@ public final class AddressedRecords {
     private static final short VERSION = 0;
     private static final short TYPE = 20_000;
     private static final int KEY_BYTES = 4;
+    private static final int FIELDS = 3;
 
     private AddressedRecords() {}
 
@@ -33,6 +35,32 @@ public final class AddressedRecords {
         var fields = control.value().duplicate();
         if (!UTF_8.encode(group).equals(take(fields))) return null;
         return new LogRecord(control.offset(), control.timestampMs(), take(fields), take(fields), control.headers());
+    }
+
+    /// The record that a control record of an addressed batch carries, for whichever group, over the same bytes.
+    public static LogRecord content(LogRecord control) {
+        var fields = Objects.requireNonNull(control.value()).duplicate();
+        take(fields);
+        return new LogRecord(control.offset(), control.timestampMs(), take(fields), take(fields), control.headers());
+    }
+
+    /// The group that a control record is for; null if it is not what [#wrap] makes. The other methods throw for
+    /// such a record, so a leader appends none.
+    public static @Nullable String groupOf(LogRecord control) {
+        if (control.value() == null || !key().equals(control.key())) return null;
+        var fields = control.value().duplicate();
+        for (int i = 0; i < FIELDS; i++) if (!skip(fields)) return null;
+        var name = fields.hasRemaining() ? null : take(control.value().duplicate());
+        return name == null ? null : UTF_8.decode(name).toString();
+    }
+
+    /// False if there is no whole field.
+    private static boolean skip(ByteBuffer fields) {
+        if (fields.remaining() < Integer.BYTES) return false;
+        int length = fields.getInt();
+        if (length < -1 || length > fields.remaining()) return false;
+        fields.position(fields.position() + Math.max(0, length));
+        return true;
     }
 
     private static ByteBuffer key() {

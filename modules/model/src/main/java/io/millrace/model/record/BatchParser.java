@@ -96,7 +96,7 @@ public final class BatchParser {
                         > (batch.sizeBytes() - RecordBatch.HEADER_BYTES) / BatchBuilder.MIN_RECORD_BYTES) {
             return "%d records do not fit in %d bytes".formatted(batch.recordCount(), batch.sizeBytes());
         }
-        if (batch.hasProducerId() && (batch.producerEpoch() < 0 || batch.baseSequence() < 0) && !batch.isControl()) {
+        if (batch.hasProducerId() && (batch.producerEpoch() < 0 || batch.baseSequence() < 0) && !batch.isMarker()) {
             return "producer %d with epoch %d and sequence %d"
                     .formatted(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
         }

@@ -157,6 +157,26 @@ public final class RecordBatch {
         return (attributes() & REDRIVEN_MASK) != 0 && isTransactional();
     }
 
+    /// Whether the batch has [AddressedRecords]. Clients take it for a control batch. For the log it is data of a
+    /// transaction, with sequence numbers.
+    public boolean isAddressed() {
+        return isControl() && isRedriven();
+    }
+
+    /// Whether the batch is a [TransactionMarker], or was one before compaction removed its record.
+    public boolean isMarker() {
+        return isControl() && !isRedriven();
+    }
+
+    /// Makes the batch redriven or addressed if `original` is, and updates the checksum. For a batch that Kafka's
+    /// classes have built from the records of `original`: they know neither.
+    public void copyRedriveFlags(RecordBatch original) {
+        if (!original.isRedriven()) return;
+        int flags = original.attributes() & (REDRIVEN_MASK | CONTROL_MASK);
+        buffer.putShort(start + ATTRIBUTES_OFFSET, (short) (attributes() | flags));
+        buffer.putInt(start + CRC_OFFSET, computeCrc());
+    }
+
     /// Whether compaction has set a delete horizon: the base timestamp is then the time until which the tombstones
     /// or the transaction marker in the batch are kept (KIP-534).
     public boolean hasDeleteHorizon() {
@@ -235,7 +255,7 @@ public final class RecordBatch {
     /// they say what was written; the timestamps are cleared.
     public ByteBuffer withoutRecords() {
         var empty = ByteBuffer.allocate(HEADER_BYTES).put(buffer.slice(start, HEADER_BYTES));
-        int kept = attributes() & (LOG_APPEND_TIME_MASK | TRANSACTIONAL_MASK | CONTROL_MASK);
+        int kept = attributes() & (LOG_APPEND_TIME_MASK | TRANSACTIONAL_MASK | CONTROL_MASK | REDRIVEN_MASK);
         empty.putInt(LENGTH_OFFSET, HEADER_BYTES - PREFIX_BYTES).putShort(ATTRIBUTES_OFFSET, (short) kept);
         empty.putLong(BASE_TIMESTAMP_OFFSET, NO_TIMESTAMP).putLong(MAX_TIMESTAMP_OFFSET, NO_TIMESTAMP);
         empty.putInt(RECORD_COUNT_OFFSET, 0);

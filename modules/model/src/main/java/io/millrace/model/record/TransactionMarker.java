@@ -41,7 +41,7 @@ public record TransactionMarker(boolean isCommit, int coordinatorEpoch) {
 
     /// Parses a control batch; null when it is no transaction marker, or when compaction has removed the record.
     public static @Nullable TransactionMarker parse(RecordBatch control) {
-        if (!control.isControl() || control.isCompressed() || control.recordCount() != 1) return null;
+        if (!control.isMarker() || control.isCompressed() || control.recordCount() != 1) return null;
         var in = control.bytes();
         in.position(RecordBatch.HEADER_BYTES);
         try {
