@@ -1,7 +1,9 @@
 package io.millrace.request;
 
 import io.millrace.config.CoordinatorSettings;
+import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
@@ -86,10 +88,19 @@ public final class AutoTopicCreator {
                 refused.put(name, Errors.UNKNOWN_TOPIC_OR_PARTITION);
             } else {
                 countNewTopic(context);
-                newTopics.add(new NewTopic(name, newTopicId(), -1, -1, List.of(), List.of()));
+                newTopics.add(new NewTopic(name, newTopicId(), -1, -1, List.of(), settingsOf(context.image(), name)));
             }
         }
         return newTopics.isEmpty() ? Promise.completed(refused) : createAll(context.shard(), newTopics, refused);
+    }
+
+    /// A client may ask for a dead-letter topic before its group has a dead letter. The topic is the client's
+    /// then, so it gets none of the rights that follow from a group.
+    private List<ConfigEntry> settingsOf(ClusterImage image, String topic) {
+        return DeadLetterSettings.defaultGroup(topic, configs.serverValues(image))
+                        .isPresent()
+                ? List.of(new ConfigEntry(TopicSettings.DEAD_LETTER_QUEUE.name(), "true"))
+                : List.of();
     }
 
     private static boolean mayCreate(RequestContext context, String topic) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +48,26 @@ public final class RecordRangeReader {
         record Failed(Errors code) implements Chunk {}
     }
 
+    /// Decides what a read returns for the wanted records. May be called on a file thread.
+    @FunctionalInterface
+    public interface Mapping {
+
+        /// Leaves out control records.
+        Mapping DATA = (batch, record) -> batch.isControl() ? null : record;
+
+        /// A record with the same offset; null to leave it out.
+        @Nullable
+        LogRecord map(RecordBatch batch, LogRecord record);
+    }
+
     /// What to read, see [#read].
     private record Request(
-            Shard owner, Partition partition, OffsetRange offsets, LongPredicate isWanted, long maxBytes) {}
+            Shard owner,
+            Partition partition,
+            OffsetRange offsets,
+            LongPredicate isWanted,
+            long maxBytes,
+            Mapping mapping) {}
 
     private final RecordReader reader;
     private final ColdReads coldReads;
@@ -65,7 +83,19 @@ public final class RecordRangeReader {
     /// @param isWanted which offsets of them are wanted; may be called on a file thread
     public Promise<Chunk> read(
             Shard owner, Partition partition, OffsetRange offsets, LongPredicate isWanted, long maxBytes) {
-        return read(new Request(owner, partition, offsets, isWanted, maxBytes));
+        return read(owner, partition, offsets, isWanted, maxBytes, Mapping.DATA);
+    }
+
+    /// The same with other records in place of those in the log. Also the records for single share groups are
+    /// mapped.
+    public Promise<Chunk> read(
+            Shard owner,
+            Partition partition,
+            OffsetRange offsets,
+            LongPredicate isWanted,
+            long maxBytes,
+            Mapping mapping) {
+        return read(new Request(owner, partition, offsets, isWanted, maxBytes, mapping));
     }
 
     private Promise<Chunk> read(Request request) {
@@ -167,7 +197,7 @@ public final class RecordRangeReader {
             if (bytes.limit() - position < batch.sizeBytes()) break;
             var flaw = BatchParser.validateStored(batch);
             if (!flaw.isEmpty()) throw new IOException("corrupt batch: " + flaw);
-            if (!batch.isControl()) reader.read(batch, collected::add);
+            if (!batch.isMarker()) reader.read(batch, record -> collected.add(batch, record));
             collected.onBatchEnd(batch.endOffset());
             position += batch.sizeBytes();
         }
@@ -208,12 +238,14 @@ public final class RecordRangeReader {
             this.nextOffset = request.offsets().first();
         }
 
-        private void add(LogRecord record) {
+        private void add(RecordBatch batch, LogRecord record) {
             long offset = record.offset();
             if (isFull
                     || !request.offsets().contains(offset)
                     || !request.isWanted().test(offset)) return;
-            var copy = record.copy();
+            var mapped = request.mapping().map(batch, record);
+            if (mapped == null) return;
+            var copy = mapped.copy();
             long size = copy.sizeBytes();
             isFull = !records.isEmpty() && sizeBytes + size > request.maxBytes();
             if (isFull) return;

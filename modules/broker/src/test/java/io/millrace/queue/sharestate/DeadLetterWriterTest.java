@@ -47,6 +47,7 @@ import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.rpc.BrokerClient;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -56,6 +57,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -233,8 +235,9 @@ class DeadLetterWriterTest {
     }
 
     private static String origin(int offset) {
-        return "topic=orders partition=1 offset=%d group=billing delivery.count=5 message=rejected by a member"
-                .formatted(offset);
+        return ("topic=orders topic.id=%s partition=1 offset=%d group=billing delivery.count=5"
+                        + " message=rejected by a member")
+                .formatted(BrokerFixture.ORDERS, offset);
     }
 
     @Test
@@ -308,8 +311,28 @@ class DeadLetterWriterTest {
         var letters = deadLetters();
         assertEquals(12, letters.size());
         for (int i = 3; i < 11; i++) assertTrue(letters.get(i).startsWith("key=" + "x".repeat(2_500) + " "));
-        assertEquals(
-                "null=null " + origin(11) + "; the record is too large for the dead-letter topic", letters.getLast());
+        assertEquals("key=" + "y".repeat(9_900) + " trace=t1 empty=null " + origin(11), letters.getLast());
+    }
+
+    /// The limit of the source was raised, or another source has a higher one.
+    @Test
+    void aRecordAboveTheLimitOfTheDeadLetterTopicIsKeptWhole() {
+        createDeadLetterTopic("max.message.bytes", "1000");
+        var value = new BigInteger(50_000, new Random(1)).toString(36);
+        append(value);
+        assertEquals(Errors.NONE, write(Map.of(), 3, 4));
+        assertEquals(List.of("key=" + value + " trace=t1 empty=null " + origin(3)), deadLetters());
+    }
+
+    @Test
+    void aTopicThatDeletesWhatIsConsumedGetsNoReferences() {
+        createDeadLetterTopic();
+        setForGroup("errors.deadletterqueue.copy.record.enable", "false");
+        fixture.applyRecords(new ConfigSet(ConfigResource.topic("orders"), "retention.consumers", "billing"));
+        append(3, 600_000);
+        assertEquals(Errors.NONE, write(Map.of(), 0, 1));
+        assertEquals(Errors.POLICY_VIOLATION, write(Map.of(), 4, 5), "it cannot be read");
+        assertEquals(List.of("key=value 0 trace=t1 empty=null " + origin(0)), deadLetters());
     }
 
     /// Appends one batch.
@@ -413,6 +436,17 @@ class DeadLetterWriterTest {
     void otherTopicsAreNotWrittenTo() {
         fixture.create("dlq.billing", DEAD, 1);
         fixture.runAll();
+        assertEquals(
+                Errors.POLICY_VIOLATION,
+                write(
+                        Map.of("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"),
+                        0,
+                        1));
+        fixture.applyRecords(
+                new ConfigSet(ConfigResource.topic("dlq.billing"), "errors.deadletterqueue.group.enable", "false"));
+        assertEquals(Errors.POLICY_VIOLATION, write(Map.of(), 0, 1));
+        fixture.create("dlq.shipping", new Uuid(6, 7), 1);
+        setForGroup("errors.deadletterqueue.topic.name", "dlq.shipping");
         assertEquals(Errors.POLICY_VIOLATION, write(Map.of(), 0, 1));
         setForGroup("errors.deadletterqueue.topic.name", "payments");
         assertEquals(Errors.POLICY_VIOLATION, write(Map.of(), 0, 1));

@@ -1,11 +1,16 @@
 package io.millrace.queue.sharestate;
 
+import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.AccessCommand.CreateAcls;
 import io.millrace.metadata.controller.AccessCommand.NewAcl;
+import io.millrace.metadata.controller.ConfigCommand;
+import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
+import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
+import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.TopicCommand.AddDeadLetterSources;
@@ -78,6 +83,7 @@ public final class DeadLetterTopics {
         if (existing.isEmpty() && !isWanted && !server.get(DeadLetterSettings.AUTO_CREATE))
             return Promise.completed(new Target.None());
         var settings = existing.isPresent() ? configs.topicValues(image, name) : null;
+        if (existing.isPresent() && isAdoptable(image, group, name)) return adopt(caller, group, consumed, name);
         var refusal = DeadLetterSettings.refusal(name, settings, server);
         if (refusal.isPresent()) return refused(refusal.get());
         if (TopicNameRules.validate(name).isPresent() || TopicNameRules.isInternal(name))
@@ -91,13 +97,42 @@ public final class DeadLetterTopics {
                 : createWithAcls(caller, creation, group, consumed);
     }
 
+    /// Whether somebody has created the group's own dead-letter topic, and has only left out the setting. With
+    /// access control, a group's name must not be enough to write to the topic of another user.
+    private boolean isAdoptable(ClusterImage image, String group, String topic) {
+        var server = configs.serverValues(image);
+        return topic.equals(DeadLetterSettings.defaultTopic(group, server))
+                && !image.config(ConfigResource.topic(topic)).containsKey(TopicSettings.DEAD_LETTER_QUEUE.name())
+                && server.get(DeadLetterSettings.AUTO_CREATE)
+                && AccessSettings.rules(server) == null;
+    }
+
+    private Promise<Target> adopt(Shard caller, String group, Topic consumed, String topic) {
+        var enable = new ConfigEdit(TopicSettings.DEAD_LETTER_QUEUE.name(), ConfigCommand.Op.SET, "true");
+        var command = new AlterConfigs(List.of(new ConfigEdits(ConfigResource.topic(topic), List.of(enable))), false);
+        return quorum.submit(command, caller.loop())
+                .flatMap(response -> barrier.whenApplied(caller).flatMap(_ -> {
+                    var image = caller.image();
+                    boolean isUnchanged = isAdoptable(image, group, topic)
+                            || image.readableTopic(consumed.id()).isEmpty();
+                    return isUnchanged ? Promise.completed(refusal(response)) : find(caller, group, consumed);
+                }));
+    }
+
     /// Whether dead letters contain the whole record.
     boolean copiesRecords(ClusterImage image, String group) {
         var settings = ConfigValues.of(image.config(ConfigResource.group(group)));
         return settings.get(DeadLetterSettings.COPY_RECORD);
     }
 
-    /// The largest batch that the topic accepts.
+    /// Whether a topic deletes records as soon as they are archived.
+    boolean deletesConsumedRecords(ClusterImage image, String topic) {
+        return !configs.topicValues(image, topic)
+                .get(TopicSettings.RETENTION_CONSUMERS)
+                .isEmpty();
+    }
+
+    /// The largest batch that the topic accepts from clients, and that its readers expect.
     long maxBatchBytes(ClusterImage image, Topic topic) {
         return configs.topicValues(image, topic.name()).get(TopicSettings.MAX_MESSAGE_BYTES);
     }

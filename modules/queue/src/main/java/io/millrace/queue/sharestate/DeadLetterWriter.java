@@ -7,10 +7,13 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.BatchCompressor;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.queue.sharestate.DeadLetterTopics.Target;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
@@ -22,6 +25,7 @@ import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.request.coordinator.LeaderAppends;
+import io.millrace.wire.LargeBatchCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,7 +43,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes dead letters to the leaders of their topic, on any node: copies of the records with headers that tell
-/// where they are from. The headers have the names and form of Kafka 4.4.
+/// where they are from. The headers have the names and form of Kafka 4.4; the id of the topic is an addition.
+///
+/// Invariant: if a topic deletes what is consumed, each of its dead letters has the whole record.
 ///
 /// The records of one partition go to one partition, in order. A write that is repeated can add a record twice;
 /// both copies have the same headers.
@@ -48,6 +54,7 @@ final class DeadLetterWriter implements DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
 
     static final String TOPIC_HEADER = "__dlq.errors.topic";
+    static final String TOPIC_ID_HEADER = "__dlq.errors.topic.id";
     static final String PARTITION_HEADER = "__dlq.errors.partition";
     static final String OFFSET_HEADER = "__dlq.errors.offset";
     static final String GROUP_HEADER = "__dlq.errors.group";
@@ -83,6 +90,8 @@ final class DeadLetterWriter implements DeadLetters {
     private final DeadLetterTopics topics;
     private final Function<Shard, BrokerClients> brokers;
     private final RecordRangeReader reader;
+    private final ColdReads fileThreads;
+    private final BatchCompressor compressor;
     private final Clock clock;
     private final Metrics.Counter written;
     private final List<GroupWriteLimiter> limiters;
@@ -92,7 +101,9 @@ final class DeadLetterWriter implements DeadLetters {
             ShardContext context, Shards shards, DeadLetterTopics topics, Function<Shard, BrokerClients> brokers) {
         this.topics = topics;
         this.brokers = brokers;
-        this.reader = new RecordRangeReader(context.codecs().reader(), new ColdReads(FileTaskRunner.of(context)));
+        this.fileThreads = new ColdReads(FileTaskRunner.of(context));
+        this.reader = new RecordRangeReader(context.codecs().reader(), fileThreads);
+        this.compressor = context.codecs().compressor();
         this.clock = context.clock();
         this.written = context.metrics()
                 .counter(
@@ -119,23 +130,20 @@ final class DeadLetterWriter implements DeadLetters {
         return topics.find(owner, id.group(), consumed.get()).flatMap(target -> switch (target) {
             case Target.None _ -> Promise.completed(Errors.NONE);
             case Target.Refused(var code, var reason) -> {
-                logProblem(id, consumed.get(), reason);
+                logProblem(id, consumed.get().name(), reason);
                 yield Promise.completed(code);
             }
-            case Target.Ready(var topic) -> {
-                loggedProblems.remove(new GroupTopic(id.group(), id.topicId()));
-                yield new Copy(owner, partition, id, records, topic, onProgress).run();
-            }
+            case Target.Ready(var topic) -> new Copy(owner, partition, id, records, topic, onProgress).run();
         });
     }
 
     /// Once for each reason, although the records are retried.
-    private void logProblem(SharePartition id, Topic consumed, String reason) {
+    private void logProblem(SharePartition id, String consumed, String reason) {
         if (loggedProblems.size() >= MAX_LOGGED_PROBLEMS) loggedProblems.clear();
         if (reason.equals(loggedProblems.put(new GroupTopic(id.group(), id.topicId()), reason))) return;
         LOG.warn(
                 "records of topic {} cannot be sent to the dead-letter topic of share group {}, and wait: {}",
-                consumed.name(),
+                consumed,
                 id.group(),
                 reason);
     }
@@ -180,16 +188,18 @@ final class DeadLetterWriter implements DeadLetters {
         private void readFrom(long offset) {
             var offsets = nextToRead(offset);
             if (offsets.count() == 0) {
+                loggedProblems.remove(new GroupTopic(id.group(), id.topicId()));
                 result.complete(Errors.NONE);
                 return;
             }
-            reader.read(owner, source, offsets, this::isDead, READ_BYTES).thenAccept(chunk -> {
-                switch (chunk) {
-                    case Chunk.Records(var records, long next) -> write(deadLetters(records), 0, next);
-                    case Chunk.Failed(var code) when code == Errors.CORRUPT_MESSAGE -> writeUnreadable(offsets);
-                    case Chunk.Failed(var code) -> result.complete(code);
-                }
-            });
+            reader.read(owner, source, offsets, this::isDead, READ_BYTES, toDeadLetters())
+                    .thenAccept(chunk -> {
+                        switch (chunk) {
+                            case Chunk.Records(var records, long next) -> write(records, 0, next);
+                            case Chunk.Failed(var code) when code == Errors.CORRUPT_MESSAGE -> writeUnreadable(offsets);
+                            case Chunk.Failed(var code) -> result.complete(code);
+                        }
+                    });
         }
 
         /// The next dead records, and those in small gaps between them: they are often in the same batch, which is
@@ -239,7 +249,18 @@ final class DeadLetterWriter implements DeadLetters {
             });
         }
 
+        /// A single dead letter can be larger than the limit of its topic, also when it is compressed. The leader
+        /// takes it from a node anyway. If the file threads are busy, the caller tries again.
         private Promise<Errors> send(ByteBuffer batch) {
+            long maxBytes = topics.maxBatchBytes(owner.image(), target);
+            if (batch.remaining() <= maxBytes) return append(batch);
+            return fileThreads
+                    .run(owner, () -> compress(batch, maxBytes), batch)
+                    .map(compressing -> compressing.flatMap(this::append))
+                    .orElseGet(() -> Promise.completed(Errors.REQUEST_TIMED_OUT));
+        }
+
+        private Promise<Errors> append(ByteBuffer batch) {
             return LeaderAppends.appendWithSameMetadata(
                     brokers.apply(owner), owner, new PartitionId(target.id(), targetPartition), targetPartition, batch);
         }
@@ -249,34 +270,38 @@ final class DeadLetterWriter implements DeadLetters {
             return topics.maxBatchBytes(owner.image(), target) - RecordBatch.HEADER_BYTES;
         }
 
-        /// The records keep their offsets, which are those in the source.
-        private List<LogRecord> deadLetters(List<LogRecord> records) {
-            boolean isCopied = topics.copiesRecords(owner.image(), id.group());
-            long maxBytes = maxRecordBytes();
-            return records.stream()
-                    .map(record -> isCopied ? copy(record, maxBytes) : reference(record.offset(), ""))
-                    .toList();
+        private boolean isDeletedWhenConsumed() {
+            return topics.deletesConsumedRecords(owner.image(), source.topic());
         }
 
-        private LogRecord copy(LogRecord record, long maxBytes) {
+        /// The dead letters keep the offsets of their records. A record that was sent back to the group alone is
+        /// always copied, because no client can read it at its source.
+        private RecordRangeReader.Mapping toDeadLetters() {
+            boolean isCopied = topics.copiesRecords(owner.image(), id.group()) || isDeletedWhenConsumed();
+            long nowMs = clock.wallMs();
+            return (batch, record) -> {
+                if (!batch.isAddressed()) return isCopied ? copy(record, nowMs) : reference(record.offset(), nowMs, "");
+                var own = AddressedRecords.unwrap(record, id.group());
+                return own == null ? null : copy(own, nowMs);
+            };
+        }
+
+        private LogRecord copy(LogRecord record, long nowMs) {
             var headers = new ArrayList<>(record.headers());
             headers.addAll(originHeaders(record.offset(), ""));
-            var letter =
-                    new LogRecord(record.offset(), clock.wallMs(), record.key(), record.value(), List.copyOf(headers));
-            return BatchBuilder.maxSizeOf(letter) <= maxBytes
-                    ? letter
-                    : reference(record.offset(), "; the record is too large for the dead-letter topic");
+            return new LogRecord(record.offset(), nowMs, record.key(), record.value(), List.copyOf(headers));
         }
 
         /// A dead letter that has only headers: the record stays where it is.
-        private LogRecord reference(long offset, String remark) {
-            return new LogRecord(offset, clock.wallMs(), null, null, originHeaders(offset, remark));
+        private LogRecord reference(long offset, long nowMs, String remark) {
+            return new LogRecord(offset, nowMs, null, null, originHeaders(offset, remark));
         }
 
         private List<Header> originHeaders(long offset, String remark) {
             var about = Objects.requireNonNull(dead.floorEntry(offset)).getValue();
             return List.of(
                     header(TOPIC_HEADER, source.topic()),
+                    header(TOPIC_ID_HEADER, source.id().topicId().toString()),
                     header(PARTITION_HEADER, Integer.toString(id.partition())),
                     header(OFFSET_HEADER, Long.toString(offset)),
                     header(GROUP_HEADER, id.group()),
@@ -285,14 +310,41 @@ final class DeadLetterWriter implements DeadLetters {
         }
 
         /// The first batch can never be read, for example because it is too large when it is decompressed. Without
-        /// these dead letters, the group could not get past it.
+        /// these dead letters, the group could not get past it. But the records must stay for them to be of
+        /// use.
         private void writeUnreadable(OffsetRange offsets) {
+            if (isDeletedWhenConsumed()) {
+                logProblem(
+                        id,
+                        source.topic(),
+                        ("the batch at offset %d of partition %d cannot be read, and would be deleted. Raise"
+                                        + " max.decompressed.message.bytes of the nodes, or remove"
+                                        + " retention.consumers from the topic")
+                                .formatted(offsets.first(), id.partition()));
+                result.complete(Errors.POLICY_VIOLATION);
+                return;
+            }
             long end = Math.min(offsets.end(), reader.endOfBatch(source, offsets.first()));
             var letters = new ArrayList<LogRecord>();
             for (long offset = offsets.first(); offset < end; offset++)
-                if (isDead(offset)) letters.add(reference(offset, "; the record cannot be read"));
+                if (isDead(offset)) letters.add(reference(offset, clock.wallMs(), "; the record cannot be read"));
             write(letters, 0, end);
         }
+    }
+
+    /// The first compressed form that fits, or else the smallest form. On a file thread.
+    private ByteBuffer compress(ByteBuffer batch, long maxBytes) {
+        var smallest = batch;
+        try {
+            for (var codec : LargeBatchCodec.values()) {
+                var compressed = codec.compress(batch, compressor).orElse(batch);
+                if (compressed.remaining() < smallest.remaining()) smallest = compressed;
+                if (smallest.remaining() <= maxBytes) break;
+            }
+        } catch (MalformedRecords e) {
+            LOG.debug("a dead letter of {} bytes is too large to be compressed", batch.remaining(), e);
+        }
+        return smallest;
     }
 
     private static Header header(String name, String value) {
