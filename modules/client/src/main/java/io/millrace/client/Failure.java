@@ -19,7 +19,7 @@ public sealed interface Failure {
                         && code != Errors.UNKNOWN_TOPIC_ID
                         && code != Errors.THROTTLING_QUOTA_EXCEEDED;
             case TooManyWaiting _, TooManyKeys _, TooManyMembers _, NoMemory _, Stopping _ -> true;
-            case NotAShareGroup _, LockLost _, NotUpgraded _ -> false;
+            case NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
             case NoSuchPartition _, OffsetAfterEnd _, OtherKindOfGroup _, Fenced _, KeyReused _, Unconfirmed _ -> false;
         };
     }
@@ -121,11 +121,28 @@ public sealed interface Failure {
         }
     }
 
-    /// Another producer has taken over the transactional id.
+    /// Another producer has taken over the transactional id, or the transaction has timed out.
     record Fenced() implements Failure {
         @Override
         public String detail() {
-            return "another request has begun to do the same";
+            return "another redrive has begun, or this one was too slow for its transaction";
+        }
+    }
+
+    /// The progress of a redrive has too many gaps for the metadata of an offset.
+    ///
+    /// @param partition   of the dead-letter topic
+    /// @param firstOffset of its oldest dead letter that was left out
+    record TooManyGaps(int partition, long firstOffset) implements Failure {
+
+        @Override
+        public String detail() {
+            return "too many single dead letters of partition %d were left out to remember them".formatted(partition);
+        }
+
+        /// What the user can do.
+        public String advice() {
+            return "redrive or purge its oldest dead letters first, those from offset " + firstOffset;
         }
     }
 

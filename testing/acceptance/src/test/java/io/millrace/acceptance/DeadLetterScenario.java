@@ -2,6 +2,7 @@ package io.millrace.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.DlqCommandSteps;
 import java.time.Duration;
@@ -56,7 +57,7 @@ class DeadLetterScenario {
                 .toList();
     }
 
-    private static long countDead(BrokerProcess broker, String topic) {
+    static long countDead(BrokerProcess broker, String topic) {
         try (var admin = TestTopics.admin(broker)) {
             if (!TestTopics.get(admin.listTopics().names()).contains(topic)) return 0;
         }
@@ -111,7 +112,7 @@ class DeadLetterScenario {
     /// In the same topic, the group would get it again and again.
     @Test
     void whatAGroupRejectsInItsOwnDeadLetterTopicIsKeptInAnotherOne() {
-        try (var broker = BrokerProcess.start(Map.of())) {
+        try (var broker = BrokerProcess.start(Map.of("auto.create.topics.enable", "true"))) {
             var topic = TestTopics.create(broker, "orders", 1);
             var group = TestTopics.uniqueName("billing");
             TestTopics.setGroupConfig(broker, group, "share.auto.offset.reset", "earliest");
@@ -121,6 +122,10 @@ class DeadLetterScenario {
             reject(broker, group, dead, () -> countDead(broker, "dlq." + dead) == 1);
             assertEquals(List.of("r0"), values(broker, "dlq." + dead));
             assertEquals(List.of("r0"), values(broker, dead));
+
+            var steps = new RedriveSteps(broker);
+            steps.aDeadLetterThatCannotBeSentFailsNoOther();
+            steps.topicsThatAreCreatedAgainAreOtherTopics();
         }
     }
 
@@ -150,6 +155,8 @@ class DeadLetterScenario {
             assertEquals(List.of("r1", "r2", "r1"), values(broker, topic));
             assertEquals(1, new DlqCommandSteps(broker.bootstrap()).redrive(dead));
             assertEquals(List.of("r1", "r2", "r1", "r2"), values(broker, topic));
+
+            new RedriveSteps(broker).onlyTheGroupThatFailedGetsItsRecordAgain();
         }
     }
 
@@ -184,6 +191,10 @@ class DeadLetterScenario {
             assertEquals(1, one.at("/0/source/partition").asInt());
             assertEquals(2, http.get(path + "?max=2").at("/dead_letters").size());
 
+            var toGroup = http.expect(207, "POST", path + "/redrive", "{\"to\": \"group\"}");
+            assertEquals(3, toGroup.at("/failed").asInt());
+            assertTrue(toGroup.at("/failures/0/reason").asText().endsWith("can only go to their topic"));
+            http.expect(400, "POST", path + "/redrive", "{\"to\": \"all\"}");
             var preview = http.expect(200, "POST", path + "/redrive", "{\"dry_run\": true}");
             assertEquals(3, preview.at("/redriven").asInt());
             var sent = http.expect(200, "POST", path + "/redrive", "{\"reason\": \"reason 1\"}");

@@ -1,5 +1,8 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.UnansweredException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -25,6 +28,7 @@ import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Turns exceptions into error messages for the user: what happened, what to do next, and the exit code.
 public final class ErrorExplanation {
@@ -45,6 +49,11 @@ public final class ErrorExplanation {
         var bootstrap = connectionOptions.bootstrapAddresses(context);
         return switch (thrown) {
             case CommandException failure -> failure;
+            case ClientException e
+            when e.failure() instanceof Failure.Refused(var code, var detail) && code != Errors.UNKNOWN_TOPIC_ID ->
+                ofCluster(code.exception(detail), rights, connectionOptions, context);
+            case ClientException e -> ofClient(e);
+            case UnansweredException e -> noResponse(e, connectionOptions, context);
             case UnknownTopicOrPartitionException e ->
                 new CommandException(ExitCode.NOT_FOUND, "no such topic or partition", "see: millrace topic list", e);
             case UnknownTopicIdException e ->
@@ -95,6 +104,16 @@ public final class ErrorExplanation {
             case ApiException e -> new CommandException(ExitCode.FAILED, messageOf(e), null, e);
             default -> ofLocal(thrown);
         };
+    }
+
+    private static CommandException ofClient(ClientException thrown) {
+        var hint = switch (thrown.failure()) {
+            case Failure.Fenced _ -> "what this one had committed is not sent again";
+            case Failure.NotUpgraded _ -> "when all of them run the new release, type: millrace cluster upgrade";
+            case Failure.TooManyGaps gaps -> gaps.advice();
+            default -> null;
+        };
+        return new CommandException(ExitCode.FAILED, messageOf(thrown), hint, thrown);
     }
 
     /// Explains an exception of a command that does not talk to a cluster.

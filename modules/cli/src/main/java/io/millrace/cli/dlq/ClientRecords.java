@@ -1,16 +1,14 @@
 package io.millrace.cli.dlq;
 
-import io.millrace.client.deadletter.Redrive;
 import io.millrace.model.record.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Utils;
 
-/// Translates records from and to those of Kafka's client.
+/// Translates records from those of Kafka's client.
 final class ClientRecords {
 
     private ClientRecords() {}
@@ -25,16 +23,6 @@ final class ClientRecords {
                 Utils.wrapNullable(record.key()),
                 Utils.wrapNullable(record.value()),
                 List.copyOf(headers));
-    }
-
-    static ProducerRecord<byte[], byte[]> toProducerRecord(Redrive.SourceRecord record) {
-        return new ProducerRecord<>(
-                record.topic(),
-                record.partition() < 0 ? null : record.partition(),
-                null,
-                Utils.toNullableArray(record.key()),
-                Utils.toNullableArray(record.value()),
-                headers(record.headers()));
     }
 
     static List<Header> headers(List<LogRecord.Header> headers) {

@@ -14,7 +14,6 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -71,10 +70,9 @@ final class DeadLetterReader implements AutoCloseable {
                 "that of a share group is created with its first dead letter; list them with: millrace dlq list");
     }
 
-    /// Reads which dead letters were sent back, after every redrive that has begun has ended. Only for a redrive,
-    /// which has ended the others.
-    void awaitProgress() {
-        states = new DeadLetterStates(RedriveOffsets.progress(consumer.committed(partitions)));
+    /// For a redrive, which has read the progress itself.
+    void setStates(DeadLetterStates states) {
+        this.states = states;
     }
 
     /// Reads which dead letters were sent back until now.
@@ -115,10 +113,6 @@ final class DeadLetterReader implements AutoCloseable {
                 }
             }
         }
-    }
-
-    ConsumerGroupMetadata groupMetadata() {
-        return consumer.groupMetadata();
     }
 
     @Override

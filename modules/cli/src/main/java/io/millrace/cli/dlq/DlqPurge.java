@@ -5,7 +5,9 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.NodeConnections;
 import io.millrace.client.deadletter.DeadLetterPurge;
+import io.millrace.client.deadletter.DeadLetterTopicId;
 import io.millrace.json.Json;
 import java.util.HashMap;
 import org.apache.kafka.clients.admin.Admin;
@@ -54,12 +56,20 @@ final class DlqPurge extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
+        try (var nodes = NodeConnections.of(admin)) {
+            return execute(admin, nodes);
+        }
+    }
+
+    private int execute(Admin admin, NodeConnections nodes) throws Exception {
+        var id = DeadLetterTopicId.find(nodes, topic);
         var purge = select(admin);
         long count = purge.count();
         if (count > 0 && !isDryRun) {
             var question = "Delete %s of %s? They are lost permanently."
                     .formatted(CountFormat.format(count, "dead letter"), topic);
             confirmation.require(context(), question);
+            id.requireUnchanged(nodes);
             delete(admin, purge);
         }
         if (json) print(Json.object("topic", topic, "dryRun", isDryRun, "deleted", count));

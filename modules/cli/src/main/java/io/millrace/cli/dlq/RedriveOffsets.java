@@ -26,7 +26,7 @@ final class RedriveOffsets {
     }
 
     /// @param committed of the partitions of one topic; null for those without an offset
-    static Map<Integer, RedriveProgress> progress(Map<TopicPartition, OffsetAndMetadata> committed) {
+    private static Map<Integer, RedriveProgress> progress(Map<TopicPartition, OffsetAndMetadata> committed) {
         var progress = new TreeMap<Integer, RedriveProgress>();
         committed.forEach((partition, offset) -> {
             if (offset != null)

@@ -8,19 +8,28 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Where a dead letter is from, according to its headers.
 ///
 /// @param writer        what has written it
 /// @param topic         the source
+/// @param topicId       of the source; null if unknown
 /// @param partition     of the source; -1 if unknown
 /// @param offset        in the source; -1 if unknown
 /// @param group         the consumer group or connector that could not process it; empty if unknown
 /// @param deliveryCount how often it was delivered; -1 if unknown
 /// @param reason        for people; empty if unknown
 public record DeadLetterOrigin(
-        Writer writer, String topic, int partition, long offset, String group, int deliveryCount, String reason) {
+        Writer writer,
+        String topic,
+        @Nullable Uuid topicId,
+        int partition,
+        long offset,
+        String group,
+        int deliveryCount,
+        String reason) {
 
     private static final String SPRING_RETRY_PREFIX = "retry_topic-";
 
@@ -105,11 +114,27 @@ public record DeadLetterOrigin(
         return Optional.of(new DeadLetterOrigin(
                 writer,
                 topic,
+                writer == Writer.SHARE_GROUP ? topicId(headers) : null,
                 (int) number(headers, writer, writer.partition, Integer.MAX_VALUE),
                 number(headers, writer, writer.offset, Long.MAX_VALUE),
                 text(headers, writer, writer.group),
                 (int) number(headers, writer, "delivery.count", Integer.MAX_VALUE),
                 reason(text(headers, writer, writer.message), text(headers, writer, writer.exception))));
+    }
+
+    /// A node writes the id after the name. An id before the last name is left from an earlier dead letter.
+    private static @Nullable Uuid topicId(List<Header> headers) {
+        int name = headers.size() - 1;
+        while (!Writer.SHARE_GROUP.namesSource(headers.get(name))) name--;
+        var text = text(headers.subList(name, headers.size()), Writer.SHARE_GROUP, "topic.id");
+        return text.matches("[A-Za-z0-9_-]{22}") ? Uuid.fromString(text) : null;
+    }
+
+    /// Whether the source was deleted, and the topic that has its name now is another one.
+    ///
+    /// @param current the id of that topic
+    public boolean wasReplacedBy(Uuid current) {
+        return topicId != null && !topicId.equals(current);
     }
 
     private static String reason(String message, String exception) {
@@ -132,7 +157,7 @@ public record DeadLetterOrigin(
     }
 
     /// Whether a dead letter only says where its record is. Share groups write those if they are not to copy
-    /// records, and for records that are too large.
+    /// records, and for records that cannot be read.
     public boolean isReference(LogRecord letter) {
         return writer == Writer.SHARE_GROUP
                 && letter.key() == null
@@ -146,12 +171,13 @@ public record DeadLetterOrigin(
     }
 
     /// Whether a record can be the one that a dead letter is about. A newer one is not: its topic was deleted and
-    /// created again.
+    /// created again. Without the id of the topic, only the time tells that.
     ///
     /// @param found        a record of the partition that the dead letter names
     /// @param deadLetterMs the timestamp of the dead letter
     public boolean isAbout(LogRecord found, long deadLetterMs) {
-        return found.offset() == offset && found.timestampMs() <= deadLetterMs + MAX_CLOCK_DIFFERENCE_MS;
+        return found.offset() == offset
+                && (topicId != null || found.timestampMs() <= deadLetterMs + MAX_CLOCK_DIFFERENCE_MS);
     }
 
     private static @Nullable ByteBuffer last(List<Header> headers, Writer writer, String name) {

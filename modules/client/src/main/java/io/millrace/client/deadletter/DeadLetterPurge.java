@@ -53,7 +53,7 @@ public final class DeadLetterPurge {
     /// A duplicate stays. If its record was sent, the dead letter that was sent has to stay too: without it, the
     /// next redrive would send the duplicate.
     private void keepFirst(DeadLetter duplicate) {
-        var first = states.firstAbout(duplicate.origin());
+        var first = states.firstAbout(duplicate);
         if (first == null || !first.isSent()) return;
         prefixes.computeIfPresent(
                 first.partition(),

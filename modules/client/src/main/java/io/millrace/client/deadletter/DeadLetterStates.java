@@ -1,10 +1,17 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.client.Failure;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.record.LogRecord;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out for each dead letter of a topic whether it was sent back, while the topic is read from its beginning,
@@ -40,10 +47,33 @@ public final class DeadLetterStates {
     /// @param isSent whether it was sent back
     record First(int partition, long offset, long index, boolean isSent) {}
 
-    private record SourceRecord(String topic, int partition, long offset, String group) {
+    /// A dead letter with the offsets before it that have no record. They are done with it, so that the progress
+    /// has fewer gaps.
+    ///
+    /// @param source null if it is not known which record it is about
+    record Place(
+            int partition, OffsetRange offsets, @Nullable SourceRecord source) {}
 
-        private static SourceRecord of(DeadLetterOrigin origin) {
-            return new SourceRecord(origin.topic(), origin.partition(), origin.offset(), origin.group());
+    /// Identifies the record that a dead letter is about.
+    ///
+    /// @param checksum of key and value if the id of the topic is unknown, else 0. It tells the records of a topic
+    ///                 from those of a deleted topic with the same name
+    record SourceRecord(String topic, @Nullable Uuid topicId, int partition, long offset, String group, long checksum) {
+
+        private static @Nullable SourceRecord of(@Nullable DeadLetterOrigin origin, LogRecord letter) {
+            if (origin == null || origin.offset() < 0) return null;
+            var checksum = new CRC32C();
+            if (origin.topicId() == null && letter.key() != null)
+                checksum.update(letter.key().duplicate());
+            if (origin.topicId() == null && letter.value() != null)
+                checksum.update(letter.value().duplicate());
+            return new SourceRecord(
+                    origin.topic(),
+                    origin.topicId(),
+                    origin.partition(),
+                    origin.offset(),
+                    origin.group(),
+                    checksum.getValue());
         }
     }
 
@@ -52,10 +82,8 @@ public final class DeadLetterStates {
     /// The progress that has to be stored.
     private final Map<Integer, RedriveProgress> changes = new TreeMap<>();
 
-    /// The end of the last dead letter of each partition, and of the one before it.
-    private final Map<Integer, Long> ends = new TreeMap<>();
-
-    private final Map<Integer, Long> previousEnds = new TreeMap<>();
+    /// The last dead letter of each partition.
+    private final Map<Integer, Place> lastPlaces = new TreeMap<>();
 
     /// How many dead letters of each partition were read.
     private final Map<Integer, Long> counts = new TreeMap<>();
@@ -78,42 +106,70 @@ public final class DeadLetterStates {
     /// The next record of a partition, with its state.
     public DeadLetter next(int partition, LogRecord record) {
         long offset = record.offset();
-        previousEnds.put(partition, ends.getOrDefault(partition, 0L));
-        ends.put(partition, offset + 1);
+
         long index = counts.merge(partition, 1L, Long::sum) - 1;
         var origin = DeadLetterOrigin.of(record.headers()).orElse(null);
+        var source = SourceRecord.of(origin, record);
+        var previous = lastPlaces.get(partition);
+        long first = previous == null ? 0 : Math.min(offset, previous.offsets().end());
+        lastPlaces.put(partition, new Place(partition, new OffsetRange(first, offset + 1), source));
         var known = progress.get(partition);
         boolean isDone = known != null && known.isDone(offset);
-        boolean isDuplicate = origin != null
-                && origin.offset() >= 0
-                && remembered.putIfAbsent(SourceRecord.of(origin), new First(partition, offset, index, isDone)) != null;
+        boolean isDuplicate =
+                source != null && remembered.putIfAbsent(source, new First(partition, offset, index, isDone)) != null;
         var state = isDone ? State.REDRIVEN : isDuplicate ? State.DUPLICATE : State.WAITING;
         return new DeadLetter(partition, record, origin, state);
     }
 
-    /// The last dead letter of this partition is being sent back, or is a duplicate of one that was. A duplicate
-    /// is noted too, so that it is not sent when the other one is deleted.
-    void setDone(int partition, @Nullable DeadLetterOrigin origin) {
-        if (origin != null)
+    /// Where the dead letter is that [#next] has returned last for this partition.
+    Place lastPlace(int partition) {
+        return Objects.requireNonNull(lastPlaces.get(partition));
+    }
+
+    /// A dead letter is written to its source, or is a duplicate of one that was. A duplicate is noted too, so
+    /// that it is not sent when the other one is deleted.
+    void setDone(Place place) {
+        if (place.source() != null)
             remembered.computeIfPresent(
-                    SourceRecord.of(origin),
-                    (_, first) -> new First(first.partition(), first.offset(), first.index(), true));
-        var known = progress.computeIfAbsent(partition, _ -> RedriveProgress.none());
-        // with the offsets before it that have no record, so that there are fewer gaps
-        known.add(previousEnds.getOrDefault(partition, 0L), ends.getOrDefault(partition, 0L));
-        changes.put(partition, known);
+                    place.source(), (_, first) -> new First(first.partition(), first.offset(), first.index(), true));
+        var known = progress.computeIfAbsent(place.partition(), _ -> RedriveProgress.none());
+        known.add(place.offsets().first(), place.offsets().end());
+        changes.put(place.partition(), known);
+    }
+
+    /// Why the progress could not be stored if these dead letters were done too; empty if it could.
+    Optional<Failure.TooManyGaps> overflow(List<Place> places) {
+        var planned = new TreeMap<Integer, RedriveProgress>();
+        changes.forEach((partition, known) -> planned.put(partition, known.copy()));
+        for (var place : places)
+            planned.computeIfAbsent(
+                            place.partition(),
+                            partition -> progress.getOrDefault(partition, RedriveProgress.none())
+                                    .copy())
+                    .add(place.offsets().first(), place.offsets().end());
+        return planned.entrySet().stream()
+                .filter(each -> each.getValue().metadata().length() > RedriveProgress.MAX_METADATA_LENGTH)
+                .map(each ->
+                        new Failure.TooManyGaps(each.getKey(), each.getValue().offset()))
+                .findFirst();
     }
 
     /// The first dead letter about the same record; null if it is not known any more.
     @Nullable
-    First firstAbout(@Nullable DeadLetterOrigin origin) {
-        return origin == null ? null : remembered.get(SourceRecord.of(origin));
+    First firstAbout(DeadLetter letter) {
+        var source = SourceRecord.of(letter.origin(), letter.record());
+        return source == null ? null : remembered.get(source);
     }
 
     /// Whether the record of a duplicate was sent back.
-    boolean wasSent(@Nullable DeadLetterOrigin origin) {
-        var first = firstAbout(origin);
+    boolean wasSent(DeadLetter duplicate) {
+        var first = firstAbout(duplicate);
         return first != null && first.isSent();
+    }
+
+    /// Whether there is progress to store.
+    boolean hasChanges() {
+        return !changes.isEmpty();
     }
 
     /// The progress that has changed since the last call, by partition. It must be stored in one transaction with

@@ -1,52 +1,54 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.client.Failure;
 import io.millrace.client.deadletter.DeadLetterStates.State;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.LogRecord.Header;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which dead letters of a topic are sent back to their source, and counts them.
 ///
-/// The caller reads the topic from its beginning, and calls [#next] for each dead letter. For a candidate it looks
-/// up the source, asks [#isConfirmed], and sends what [#complete] returns. Not thread-safe.
+/// [RedriveRun] calls [#next] for each dead letter. For a candidate it looks up the source, sends what [#complete]
+/// returns, and reports the outcome. Not thread-safe.
 public final class Redrive {
 
+    /// More dead letters that have failed are only counted.
+    public static final int MAX_NAMED_FAILURES = 100;
+
     /// A dead letter that is sent back if its source exists and its record is known.
-    public record Candidate(DeadLetter letter, DeadLetterOrigin origin) {
+    record Candidate(DeadLetter letter, DeadLetterOrigin origin, DeadLetterStates.Place place) {
 
         /// Whether the record has to be read from its source, because the dead letter has no copy of it. It is at
         /// the partition and offset of `origin`.
-        ///
-        /// @param partitions of the source; 0 if it does not exist
-        public boolean isAtSource(int partitions) {
-            return origin.isReference(letter.record()) && origin.partition() < partitions && origin.hasPlace();
+        boolean isAtSource(RedriveSource source) {
+            return origin.isReference(letter.record())
+                    && origin.partition() < source.partitions()
+                    && origin.hasPlace()
+                    && !origin.wasReplacedBy(source.id());
         }
     }
 
     /// A record for the source.
     ///
     /// @param partition -1 if its key decides
-    public record SourceRecord(
+    record SourceRecord(
             String topic,
             int partition,
             @Nullable ByteBuffer key,
             @Nullable ByteBuffer value,
             List<Header> headers) {}
 
-    /// Asks the cluster whether dead letters may go to a topic: anybody who may write them can forge their
-    /// headers.
+    /// A dead letter that could not be sent, and still waits.
     ///
-    /// @param <E> what the question can throw
-    @FunctionalInterface
-    public interface SourceCheck<E extends Exception> {
-        /// Why not; empty if they may.
-        Optional<String> obstacle(String source) throws E, InterruptedException;
-    }
+    /// @param partition of the dead-letter topic
+    /// @param offset    in the dead-letter topic
+    /// @param source    the topic that it was to go to
+    public record Failed(int partition, long offset, String source, Failure.Refused cause) {}
 
     /// The dead letters that name a topic which the cluster does not confirm as their source.
     public record Unconfirmed(long records, String reason) {}
@@ -57,7 +59,10 @@ public final class Redrive {
     /// @param duplicates     left out, because an earlier dead letter is about the same record
     /// @param withoutSource  left out, because no header names the source, or it does not exist
     /// @param withoutContent left out, because they have no copy of their record, and it cannot be read
-    /// @param unconfirmed    left out, because their headers may be forged, by the topic that they name
+    /// @param unconfirmed    left out, because their headers may be forged or their topic was replaced, by its
+    /// name
+    /// @param failed         how many could not be sent
+    /// @param failures       the first [#MAX_NAMED_FAILURES] of those
     /// @param hasMore        whether there are more than the user wants
     public record Result(
             Map<String, Long> sources,
@@ -65,6 +70,8 @@ public final class Redrive {
             long withoutSource,
             long withoutContent,
             Map<String, Unconfirmed> unconfirmed,
+            long failed,
+            List<Failed> failures,
             boolean hasMore) {
 
         /// How many were sent.
@@ -79,8 +86,7 @@ public final class Redrive {
     private final Map<String, Long> sources = new TreeMap<>();
     private final Map<String, Unconfirmed> unconfirmed = new TreeMap<>();
 
-    /// The answers of the cluster, for topics that exist.
-    private final Map<String, Optional<String>> obstacles = new TreeMap<>();
+    private final List<Failed> failures = new ArrayList<>();
 
     /// How many may still be sent.
     private long rest;
@@ -88,24 +94,31 @@ public final class Redrive {
     private long duplicates;
     private long withoutSource;
     private long withoutContent;
+    private long failed;
     private boolean hasMore;
 
     /// @param topic  the dead-letter topic
     /// @param max    the most records to send
     /// @param states of its dead letters; those that are sent are noted there
-    public Redrive(String topic, DeadLetterSelection selection, long max, DeadLetterStates states) {
+    Redrive(String topic, DeadLetterSelection selection, long max, DeadLetterStates states) {
         this.topic = topic;
         this.selection = selection;
         this.rest = max;
         this.states = states;
     }
 
-    /// Takes the next dead letter. Null if it is left out.
-    public @Nullable Candidate next(DeadLetter letter) {
+    /// Whether [#next] has to know what has become of all earlier candidates to decide about a dead letter.
+    boolean dependsOnOutcomes(DeadLetter letter) {
+        return letter.state() == State.DUPLICATE || rest == 0;
+    }
+
+    /// Takes the dead letter that was read last. Null if it is left out.
+    @Nullable
+    Candidate next(DeadLetter letter) {
         var origin = letter.origin();
         boolean isDuplicate = letter.state() == State.DUPLICATE;
         // Also one that is not selected: it would be sent after the first one was deleted.
-        if (isDuplicate && states.wasSent(origin)) states.setDone(letter.partition(), origin);
+        if (isDuplicate && states.wasSent(letter)) states.setDone(states.lastPlace(letter.partition()));
         if (letter.state() == State.REDRIVEN || !selection.selects(letter)) return null;
         if (isDuplicate) {
             duplicates++;
@@ -119,32 +132,30 @@ public final class Redrive {
             hasMore = true;
             return null;
         }
-        return new Candidate(letter, origin);
+        return new Candidate(letter, origin, states.lastPlace(letter.partition()));
     }
 
-    /// Whether the candidate may go to its source, which exists. Otherwise it is left out.
-    public <E extends Exception> boolean isConfirmed(Candidate candidate, SourceCheck<E> check)
-            throws E, InterruptedException {
-        var source = candidate.origin().topic();
-        var obstacle = obstacles.get(source);
-        if (obstacle == null) {
-            obstacle = check.obstacle(source);
-            obstacles.put(source, obstacle);
-        }
-        obstacle.ifPresent(reason -> unconfirmed.merge(
-                source, new Unconfirmed(1, reason), (before, _) -> new Unconfirmed(before.records() + 1, reason)));
-        return obstacle.isEmpty();
+    /// Whether the candidate may go to the topic that its headers name. Otherwise it is left out.
+    boolean isConfirmed(Candidate candidate, RedriveSource source) {
+        var name = candidate.origin().topic();
+        var reason = candidate.origin().wasReplacedBy(source.id())
+                ? "topic %s was deleted and created again since".formatted(name)
+                : source.obstacle();
+        if (reason == null || !source.exists()) return true;
+        unconfirmed.merge(
+                name, new Unconfirmed(1, reason), (before, _) -> new Unconfirmed(before.records() + 1, reason));
+        return false;
     }
 
-    /// The record to send, which counts as sent from now on. Null if the candidate is left out.
+    /// The record to send; null if the candidate is left out. Otherwise [#onSent] or [#onFailed] must follow.
     ///
-    /// @param partitions of the source; 0 if it does not exist
-    /// @param found      if the candidate [Candidate#isAtSource], the first record from the wanted offset on; null
-    ///                   if there is none, or the user may not read it
-    public @Nullable SourceRecord complete(Candidate candidate, int partitions, @Nullable LogRecord found) {
+    /// @param found if the candidate [Candidate#isAtSource], the first record from the wanted offset on; null if
+    ///              there is none, or the user may not read it
+    @Nullable
+    SourceRecord complete(Candidate candidate, RedriveSource source, @Nullable LogRecord found) {
         var letter = candidate.letter().record();
         var origin = candidate.origin();
-        if (partitions == 0) {
+        if (!source.exists()) {
             withoutSource++;
             return null;
         }
@@ -155,23 +166,46 @@ public final class Redrive {
         }
         var content = isCopy || found == null ? letter : found;
         rest--;
-        sources.merge(origin.topic(), 1L, Long::sum);
-        states.setDone(candidate.letter().partition(), origin);
         return new SourceRecord(
                 origin.topic(),
-                origin.partition() < partitions ? origin.partition() : -1,
+                origin.partition() < source.partitions() ? origin.partition() : -1,
                 content.key(),
                 content.value(),
                 isCopy ? origin.sourceHeaders(letter.headers()) : content.headers());
     }
 
+    /// A record is written, in the transaction that stores the progress next.
+    void onSent(String source, DeadLetterStates.Place place) {
+        sources.merge(source, 1L, Long::sum);
+        states.setDone(place);
+    }
+
+    /// A record is certainly not written, so another one may be sent in its place.
+    void onFailed(String source, DeadLetterStates.Place place, Failure.Refused cause) {
+        rest++;
+        countFailure(source, place, cause);
+    }
+
+    /// The same for a candidate that was not completed.
+    void countFailure(String source, DeadLetterStates.Place place, Failure.Refused cause) {
+        if (failed++ < MAX_NAMED_FAILURES)
+            failures.add(new Failed(place.partition(), place.offsets().end() - 1, source, cause));
+    }
+
     /// Whether the rest of the topic need not be read: there are more than the user wants.
-    public boolean hasMore() {
+    boolean hasMore() {
         return hasMore;
     }
 
-    public Result result() {
+    Result result() {
         return new Result(
-                new TreeMap<>(sources), duplicates, withoutSource, withoutContent, new TreeMap<>(unconfirmed), hasMore);
+                new TreeMap<>(sources),
+                duplicates,
+                withoutSource,
+                withoutContent,
+                new TreeMap<>(unconfirmed),
+                failed,
+                List.copyOf(failures),
+                hasMore);
     }
 }

@@ -54,6 +54,12 @@ public final class RedriveProgress {
         return progress;
     }
 
+    RedriveProgress copy() {
+        var copy = new RedriveProgress(next);
+        copy.ranges.putAll(ranges);
+        return copy;
+    }
+
     public boolean isDone(long offset) {
         if (offset < next) return true;
         var range = ranges.floorEntry(offset);

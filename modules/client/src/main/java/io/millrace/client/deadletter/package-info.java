@@ -5,10 +5,12 @@
 /// Streams. [DeadLetterStates] knows which dead letters were sent back to their source, and [RedriveProgress] is
 /// how that is stored.
 ///
-/// [Redrive] decides what is sent back, [RedriveBatch] in which transaction, and [DeadLetterPurge] what is
-/// deleted. The command line and the REST API read the topic and follow these decisions, so both do the same.
+/// [RedriveRun] sends dead letters back: [Redrive] decides which, [RedriveSources] asks the cluster where they may
+/// go, and [RedriveTransactions] writes them. [DeadLetterPurge] decides what is deleted. The command line and the
+/// REST API only read the topic, so both do the same.
 ///
-/// Used by `cli` and `http`. No I/O; an object belongs to the thread that created it. Read [Redrive] first.
+/// Used by `cli` and `http`. Requests block; an object belongs to the thread that created it. Read [RedriveRun]
+/// first.
 @NullMarked
 package io.millrace.client.deadletter;
 

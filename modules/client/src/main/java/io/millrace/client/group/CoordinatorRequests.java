@@ -1,7 +1,7 @@
 package io.millrace.client.group;
 
 import io.millrace.client.ClientException;
-import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import java.io.IOException;
 import java.time.Duration;
@@ -73,7 +73,12 @@ public final class CoordinatorRequests {
     ///
     /// @param codeOf the error in a response that concerns the whole request, or one of them
     public <R extends ApiMessage> R send(
-            KafkaSession kafka, ApiKeys api, int version, ApiMessage request, Class<R> type, Function<R, Errors> codeOf)
+            RequestSender kafka,
+            ApiKeys api,
+            int version,
+            ApiMessage request,
+            Class<R> type,
+            Function<R, Errors> codeOf)
             throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
@@ -97,7 +102,7 @@ public final class CoordinatorRequests {
         }
     }
 
-    private int findCoordinator(KafkaSession kafka, long deadlineNs) throws IOException, InterruptedException {
+    private int findCoordinator(RequestSender kafka, long deadlineNs) throws IOException, InterruptedException {
         var request = new FindCoordinatorRequestData().setKeyType(keyType).setCoordinatorKeys(List.of(name));
         while (true) {
             var response = kafka.send(
@@ -134,14 +139,14 @@ public final class CoordinatorRequests {
     /// What the group has committed, by topic and partition.
     ///
     /// @param topics the partitions that are wanted; empty for all
-    public Map<String, Map<Integer, Committed>> committed(KafkaSession kafka, Map<String, Collection<Integer>> topics)
+    public Map<String, Map<Integer, Committed>> committed(RequestSender kafka, Map<String, Collection<Integer>> topics)
             throws IOException, InterruptedException {
         return committed(kafka, topics, true);
     }
 
     /// @param isStable whether to wait until open transactions of the group have ended
     public Map<String, Map<Integer, Committed>> committed(
-            KafkaSession kafka, Map<String, Collection<Integer>> topics, boolean isStable)
+            RequestSender kafka, Map<String, Collection<Integer>> topics, boolean isStable)
             throws IOException, InterruptedException {
         var wanted = new OffsetFetchRequestGroup().setGroupId(name);
         wanted.setTopics(
@@ -190,7 +195,7 @@ public final class CoordinatorRequests {
     /// @param member empty if the request does not come from a member
     /// @param epoch  of the member, or [#NO_MEMBER]
     public Map<Integer, Errors> commit(
-            KafkaSession kafka, String topic, Map<Integer, Committed> offsets, String member, int epoch)
+            RequestSender kafka, String topic, Map<Integer, Committed> offsets, String member, int epoch)
             throws IOException, InterruptedException {
         var requested = new OffsetCommitRequestTopic().setName(topic);
         offsets.forEach((partition, offset) -> requested

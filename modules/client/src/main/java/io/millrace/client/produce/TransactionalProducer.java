@@ -2,19 +2,29 @@ package io.millrace.client.produce;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
-import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.group.CoordinatorRequests.Committed;
-import io.millrace.client.topic.PartitionLeaders;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.record.BatchBuilder;
-import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
+import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
+import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
+import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
@@ -24,7 +34,6 @@ import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
@@ -32,50 +41,65 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 
-/// Writes messages and committed offsets in transactions. Only one thread may use it.
+/// Writes batches and committed offsets in short transactions. A batch that is refused does not end its
+/// transaction. Only one thread may use it.
 ///
-/// It relies on coordinators that add partitions to a transaction by themselves (KIP-890), and give the producer a
-/// new epoch after each one.
+/// It adds partitions to a transaction itself, so it can do with every broker that has transactions.
 public final class TransactionalProducer {
 
     /// A partition of any topic.
-    public record Target(String topic, int partition) {}
+    public record Target(String topic, int partition) {
 
-    private static final int INIT_PRODUCER_ID = 5;
+        @Override
+        public String toString() {
+            return "partition %d of %s".formatted(partition, topic);
+        }
+    }
 
-    /// The last version with names of topics.
-    private static final int PRODUCE = 12;
+    private static final int INIT_PRODUCER_ID = 4;
 
-    /// The last version with names of topics.
-    private static final int TXN_OFFSET_COMMIT = 5;
+    /// The last versions before coordinators add partitions by themselves (KIP-890).
+    private static final int PRODUCE = 9;
 
-    private static final int END_TXN = 5;
+    private static final int TXN_REQUESTS = 3;
 
-    /// A batch is sent when its messages have this size. Topics may refuse batches above a megabyte.
-    private static final long MAX_BATCH_BYTES = 256 << 10;
+    /// Readers wait for an open transaction. If the producer has died, they wait for this long.
+    private static final int TRANSACTION_TIMEOUT_MS = 15_000;
 
-    private static final int TRANSACTION_TIMEOUT_MS = 60_000;
+    /// After this time it is time to end a transaction, and a batch that is refused for now is given up.
+    private static final Duration WORKING_TIME = Duration.ofSeconds(5);
+
     private static final int TIMEOUT_MS = 10_000;
     private static final Duration TIMEOUT = Duration.ofMillis(2 * TIMEOUT_MS);
     private static final Duration RETRY = Duration.ofMillis(50);
 
-    private final KafkaSession kafka;
+    private final RequestSender kafka;
     private final String id;
     private final CoordinatorRequests coordinator;
     private final Map<Target, Integer> sequences = new HashMap<>();
+    private final Map<Target, Integer> leaders = new HashMap<>();
+
+    /// The partitions of the current transaction.
+    private final Set<Target> added = new HashSet<>();
+
     private long producerId;
     private short epoch;
-    private boolean isOpen;
 
-    private TransactionalProducer(KafkaSession kafka, String id) {
+    /// The coordinator of the group whose offsets the current transaction commits; null between transactions.
+    private @Nullable CoordinatorRequests group;
+
+    private long beginNs;
+
+    private TransactionalProducer(RequestSender kafka, String id) {
         this.kafka = kafka;
         this.id = id;
         this.coordinator = CoordinatorRequests.ofTransactionalId(id);
     }
 
     /// Ends the transactions of earlier producers with this transactional id. They cannot write any more.
-    public static TransactionalProducer start(KafkaSession kafka, String id) throws IOException, InterruptedException {
+    public static TransactionalProducer start(RequestSender kafka, String id) throws IOException, InterruptedException {
         var producer = new TransactionalProducer(kafka, id);
         var response = producer.coordinator.send(
                 kafka,
@@ -94,64 +118,144 @@ public final class TransactionalProducer {
         return producer;
     }
 
-    /// Writes messages to one partition, in the current transaction.
-    public void write(Target target, List<LogRecord> messages) throws IOException, InterruptedException {
-        int first = 0;
-        long sizeBytes = 0;
-        for (int i = 0; i < messages.size(); i++) {
-            var value = messages.get(i).value();
-            sizeBytes += value == null ? 0 : value.remaining();
-            if (sizeBytes < MAX_BATCH_BYTES && i + 1 < messages.size()) continue;
-            writeBatch(target, messages.subList(first, i + 1));
-            first = i + 1;
-            sizeBytes = 0;
+    /// Begins a transaction that commits offsets of a group. If the user may not do that, nothing is written yet.
+    public void begin(CoordinatorRequests offsetsGroup) throws IOException, InterruptedException {
+        var response = coordinator.send(
+                kafka,
+                ApiKeys.ADD_OFFSETS_TO_TXN,
+                TXN_REQUESTS,
+                new AddOffsetsToTxnRequestData()
+                        .setTransactionalId(id)
+                        .setProducerId(producerId)
+                        .setProducerEpoch(epoch)
+                        .setGroupId(offsetsGroup.group()),
+                AddOffsetsToTxnResponseData.class,
+                each -> Errors.forCode(each.errorCode()));
+        var code = Errors.forCode(response.errorCode());
+        if (code == Errors.GROUP_AUTHORIZATION_FAILED) throw offsetsGroup.refusal(code, Optional.empty());
+        check(code);
+        group = offsetsGroup;
+        beginNs = System.nanoTime();
+    }
+
+    /// Whether the current transaction should get no more batches.
+    public boolean isDue() {
+        return System.nanoTime() - beginNs >= WORKING_TIME.toNanos();
+    }
+
+    /// For the next batch of a partition.
+    public BatchBuilder newBatch(Target target) {
+        return new BatchBuilder()
+                .producer(producerId, epoch, sequences.getOrDefault(target, 0))
+                .transactional();
+    }
+
+    /// Writes a batch that was made with [#newBatch]. One that is sent again has the same sequence number, so it
+    /// is written once.
+    ///
+    /// @return empty if it is written; otherwise why it certainly is not, and the transaction can go on
+    /// @throws ClientException if the transaction has to be aborted, as when the batch may have been written
+    public Optional<Failure.Refused> write(Target target, ByteBuffer batch) throws IOException, InterruptedException {
+        boolean mayBeWritten = false;
+        while (true) {
+            var result = send(target, batch);
+            var code = result.code();
+            if (code == Errors.NONE) {
+                sequences.merge(target, new RecordBatch(batch, batch.position()).recordCount(), Integer::sum);
+                return Optional.empty();
+            }
+            if (isFenced(code)) throw new ClientException(new Failure.Fenced());
+            mayBeWritten |= !isRefusal(code);
+            long ageMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNs);
+            if (!isTemporary(code) || (mayBeWritten ? ageMs >= TRANSACTION_TIMEOUT_MS : isDue())) {
+                if (mayBeWritten) throw new ClientException(result);
+                return Optional.of(result);
+            }
+            leaders.remove(target);
+            Thread.sleep(RETRY);
         }
     }
 
-    private void writeBatch(Target target, List<LogRecord> messages) throws IOException, InterruptedException {
-        isOpen = true;
-        int sequence = sequences.merge(target, messages.size(), Integer::sum) - messages.size();
-        var batch = new BatchBuilder().producer(producerId, epoch, sequence).transactional();
-        messages.forEach(batch::add);
+    /// A partition without a leader is not added, because the transaction could not end there.
+    private Failure.Refused send(Target target, ByteBuffer batch) throws IOException, InterruptedException {
+        var code = leaders.containsKey(target) ? Errors.NONE : findLeaders(target);
+        if (code == Errors.NONE && !added.contains(target)) code = add(target);
+        if (code != Errors.NONE) return Failure.Refused.of(code, Optional.empty(), target.toString());
         var data = new PartitionProduceData()
                 .setIndex(target.partition())
-                .setRecords(MemoryRecords.readableRecords(batch.build()));
+                .setRecords(MemoryRecords.readableRecords(batch.duplicate()));
         var topic = new TopicProduceData().setName(target.topic()).setPartitionData(List.of(data));
         var request = new ProduceRequestData()
                 .setTransactionalId(id)
                 .setAcks((short) -1)
                 .setTimeoutMs(TIMEOUT_MS)
                 .setTopicData(new TopicProduceDataCollection(List.of(topic).iterator()));
-        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            var result = send(target, request);
-            var code = Errors.forCode(result.errorCode());
-            if (code == Errors.NONE) return;
-            if (!isTemporary(code) || System.nanoTime() - deadlineNs >= 0)
-                throw ClientException.refused(
-                        code,
-                        Optional.ofNullable(result.errorMessage()),
-                        "partition %d of %s".formatted(target.partition(), target.topic()));
-            Thread.sleep(RETRY);
-        }
-    }
-
-    /// A batch that is sent again has the same sequence number, so it is written once.
-    private PartitionProduceResponse send(Target target, ProduceRequestData request) throws InterruptedException {
-        var leaders = PartitionLeaders.group(kafka, target.topic(), List.of(target.partition()));
-        if (leaders.isEmpty()) return new PartitionProduceResponse().setErrorCode(Errors.LEADER_NOT_AVAILABLE.code());
         try {
             var response = kafka.send(
-                    leaders.keySet().iterator().next(),
+                    Objects.requireNonNull(leaders.get(target)),
                     ApiKeys.PRODUCE,
                     PRODUCE,
                     request,
                     ProduceResponseData.class,
                     TIMEOUT);
-            return response.responses().iterator().next().partitionResponses().getFirst();
-        } catch (UnansweredException _) {
-            return new PartitionProduceResponse().setErrorCode(Errors.REQUEST_TIMED_OUT.code());
+            var result =
+                    response.responses().iterator().next().partitionResponses().getFirst();
+            return Failure.Refused.of(
+                    Errors.forCode(result.errorCode()), Optional.ofNullable(result.errorMessage()), target.toString());
+        } catch (UnansweredException e) {
+            return Failure.Refused.of(Errors.REQUEST_TIMED_OUT, Optional.ofNullable(e.getMessage()), target.toString());
         }
+    }
+
+    private Errors findLeaders(Target target) throws IOException, InterruptedException {
+        var topic = TopicMetadata.find(kafka, target.topic(), false);
+        if (topic.errorCode() != Errors.NONE.code()) return Errors.forCode(topic.errorCode());
+        for (var partition : topic.partitions())
+            if (partition.leaderId() >= 0)
+                leaders.put(new Target(target.topic(), partition.partitionIndex()), partition.leaderId());
+        return leaders.containsKey(target) ? Errors.NONE : Errors.LEADER_NOT_AVAILABLE;
+    }
+
+    private Errors add(Target target) throws IOException, InterruptedException {
+        var request = new AddPartitionsToTxnRequestData()
+                .setV3AndBelowTransactionalId(id)
+                .setV3AndBelowProducerId(producerId)
+                .setV3AndBelowProducerEpoch(epoch);
+        request.v3AndBelowTopics()
+                .add(new AddPartitionsToTxnTopic().setName(target.topic()).setPartitions(List.of(target.partition())));
+        var code = codeOf(coordinator.send(
+                kafka,
+                ApiKeys.ADD_PARTITIONS_TO_TXN,
+                TXN_REQUESTS,
+                request,
+                AddPartitionsToTxnResponseData.class,
+                TransactionalProducer::codeOf));
+        if (code == Errors.NONE) added.add(target);
+        return code;
+    }
+
+    private static Errors codeOf(AddPartitionsToTxnResponseData response) {
+        var topic = response.resultsByTopicV3AndBelow().iterator().next();
+        return Errors.forCode(topic.resultsByPartition().iterator().next().partitionErrorCode());
+    }
+
+    /// Whether the error says that a batch was not appended, and concerns nothing else.
+    private static boolean isRefusal(Errors code) {
+        return switch (code) {
+            case MESSAGE_TOO_LARGE,
+                    RECORD_LIST_TOO_LARGE,
+                    INVALID_RECORD,
+                    INVALID_TIMESTAMP,
+                    UNSUPPORTED_COMPRESSION_TYPE,
+                    POLICY_VIOLATION,
+                    TOPIC_AUTHORIZATION_FAILED,
+                    INVALID_TOPIC_EXCEPTION,
+                    UNKNOWN_TOPIC_OR_PARTITION,
+                    LEADER_NOT_AVAILABLE,
+                    NOT_ENOUGH_REPLICAS,
+                    CONCURRENT_TRANSACTIONS -> true;
+            default -> false;
+        };
     }
 
     private static boolean isTemporary(Errors code) {
@@ -160,16 +264,16 @@ public final class TransactionalProducer {
                     LEADER_NOT_AVAILABLE,
                     NOT_ENOUGH_REPLICAS,
                     NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+                    KAFKA_STORAGE_ERROR,
                     CONCURRENT_TRANSACTIONS,
                     REQUEST_TIMED_OUT -> true;
             default -> false;
         };
     }
 
-    /// Commits offsets of a group in the current transaction.
-    public void commitOffsets(String group, String topic, Map<Integer, Committed> offsets)
-            throws IOException, InterruptedException {
-        isOpen = true;
+    /// Commits offsets in the current transaction.
+    public void commitOffsets(String topic, Map<Integer, Committed> offsets) throws IOException, InterruptedException {
+        var groupCoordinator = Objects.requireNonNull(group, "no transaction has begun");
         var committed = new TxnOffsetCommitRequestTopic().setName(topic);
         offsets.forEach((partition, offset) -> committed
                 .partitions()
@@ -177,20 +281,21 @@ public final class TransactionalProducer {
                         .setPartitionIndex(partition)
                         .setCommittedOffset(offset.offset())
                         .setCommittedMetadata(offset.metadata())));
-        var groupCoordinator = new CoordinatorRequests(group);
+
         var response = groupCoordinator.send(
                 kafka,
                 ApiKeys.TXN_OFFSET_COMMIT,
-                TXN_OFFSET_COMMIT,
+                TXN_REQUESTS,
                 new TxnOffsetCommitRequestData()
                         .setTransactionalId(id)
-                        .setGroupId(group)
+                        .setGroupId(groupCoordinator.group())
                         .setProducerId(producerId)
                         .setProducerEpoch(epoch)
                         .setTopics(List.of(committed)),
                 TxnOffsetCommitResponseData.class,
                 TransactionalProducer::codeOf);
         var code = codeOf(response);
+        if (isFenced(code)) throw new ClientException(new Failure.Fenced());
         if (code != Errors.NONE) throw groupCoordinator.refusal(code, Optional.empty());
     }
 
@@ -203,11 +308,11 @@ public final class TransactionalProducer {
 
     /// Ends the current transaction, if there is one.
     public void end(boolean isCommitted) throws IOException, InterruptedException {
-        if (!isOpen) return;
+        if (group == null) return;
         var response = coordinator.send(
                 kafka,
                 ApiKeys.END_TXN,
-                END_TXN,
+                TXN_REQUESTS,
                 new EndTxnRequestData()
                         .setTransactionalId(id)
                         .setProducerId(producerId)
@@ -216,16 +321,17 @@ public final class TransactionalProducer {
                 EndTxnResponseData.class,
                 each -> Errors.forCode(each.errorCode()));
         check(Errors.forCode(response.errorCode()));
-        isOpen = false;
-        sequences.clear();
-        producerId = response.producerId();
-        epoch = response.producerEpoch();
+        group = null;
+        added.clear();
     }
 
     private void check(Errors code) throws ClientException {
         if (code == Errors.NONE) return;
-        if (code == Errors.PRODUCER_FENCED || code == Errors.INVALID_PRODUCER_EPOCH)
-            throw new ClientException(new Failure.Fenced());
+        if (isFenced(code)) throw new ClientException(new Failure.Fenced());
         throw coordinator.refusal(code, Optional.empty());
+    }
+
+    private static boolean isFenced(Errors code) {
+        return code == Errors.PRODUCER_FENCED || code == Errors.INVALID_PRODUCER_EPOCH;
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.client.topic;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -26,7 +27,7 @@ public final class TopicMetadata {
     private TopicMetadata() {}
 
     /// All topics that the client may describe, by name.
-    public static List<MetadataResponseTopic> all(KafkaSession kafka) throws IOException, InterruptedException {
+    public static List<MetadataResponseTopic> all(RequestSender kafka) throws IOException, InterruptedException {
         return ask(kafka, new MetadataRequestData().setTopics(null)).stream()
                 .sorted(Comparator.comparing(MetadataResponseTopic::name))
                 .toList();
@@ -35,7 +36,7 @@ public final class TopicMetadata {
     /// The topic, or the reason why there is none in its error code.
     ///
     /// @param mayCreate whether the cluster may create the topic, if it does that at the first use
-    public static MetadataResponseTopic find(KafkaSession kafka, String topic, boolean mayCreate)
+    public static MetadataResponseTopic find(RequestSender kafka, String topic, boolean mayCreate)
             throws IOException, InterruptedException {
         var request = new MetadataRequestData()
                 .setAllowAutoTopicCreation(mayCreate)
@@ -69,7 +70,7 @@ public final class TopicMetadata {
         return ClientException.refused(code, missingRight, what);
     }
 
-    private static List<MetadataResponseTopic> ask(KafkaSession kafka, MetadataRequestData request)
+    private static List<MetadataResponseTopic> ask(RequestSender kafka, MetadataRequestData request)
             throws IOException, InterruptedException {
         var response =
                 kafka.send(kafka.nodeId(), ApiKeys.METADATA, METADATA, request, MetadataResponseData.class, TIMEOUT);

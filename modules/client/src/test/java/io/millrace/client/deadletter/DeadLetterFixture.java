@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The dead letters of the topic `dlq.billing`, in one partition. Each is written a second after the one before.
@@ -18,6 +19,10 @@ final class DeadLetterFixture {
 
     private final List<LogRecord> records = new ArrayList<>();
     private final Map<Integer, RedriveProgress> progress = new HashMap<>();
+
+    static RedriveSource source(int partitions) {
+        return new RedriveSource(new Uuid(1, 1), partitions, null, null);
+    }
 
     static ByteBuffer bytes(String text) {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
@@ -77,8 +82,10 @@ final class DeadLetterFixture {
             if (candidate == null) continue;
             boolean exists =
                     List.of("orders", "payments").contains(candidate.origin().topic());
-            var message = redrive.complete(candidate, exists ? 2 : 0, null);
-            if (message != null) sent.add(message);
+            var message = redrive.complete(candidate, exists ? source(2) : RedriveSource.MISSING, null);
+            if (message == null) continue;
+            sent.add(message);
+            redrive.onSent(message.topic(), candidate.place());
         }
         store(states);
         result = redrive.result();

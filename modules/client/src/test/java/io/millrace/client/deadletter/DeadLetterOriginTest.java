@@ -42,7 +42,7 @@ class DeadLetterOriginTest {
     @Test
     void deadLettersOfShareGroups() {
         assertOrigin(
-                new DeadLetterOrigin(Writer.SHARE_GROUP, "orders", 3, 77, "billing", 5, "delivered too often"),
+                new DeadLetterOrigin(Writer.SHARE_GROUP, "orders", null, 3, 77, "billing", 5, "delivered too often"),
                 shareGroup("orders"));
     }
 
@@ -50,7 +50,14 @@ class DeadLetterOriginTest {
     void deadLettersOfSpringKafka() {
         assertOrigin(
                 new DeadLetterOrigin(
-                        Writer.SPRING_KAFKA, "orders", 3, 77, "billing", -1, "IllegalStateException: no such customer"),
+                        Writer.SPRING_KAFKA,
+                        "orders",
+                        null,
+                        3,
+                        77,
+                        "billing",
+                        -1,
+                        "IllegalStateException: no such customer"),
                 List.of(
                         header("kafka_dlt-original-topic", "orders"),
                         new Header(
@@ -70,7 +77,8 @@ class DeadLetterOriginTest {
     @Test
     void deadLettersOfKafkaConnectAndKafkaStreams() {
         assertOrigin(
-                new DeadLetterOrigin(Writer.KAFKA_CONNECT, "orders", 3, 77, "to-s3", -1, "DataException: not JSON"),
+                new DeadLetterOrigin(
+                        Writer.KAFKA_CONNECT, "orders", null, 3, 77, "to-s3", -1, "DataException: not JSON"),
                 List.of(
                         header("__connect.errors.topic", "orders"),
                         header("__connect.errors.partition", "3"),
@@ -81,7 +89,7 @@ class DeadLetterOriginTest {
                                 "org.apache.kafka.connect.errors.DataException"),
                         header("__connect.errors.exception.message", "not JSON")));
         assertOrigin(
-                new DeadLetterOrigin(Writer.KAFKA_STREAMS, "orders", -1, -1, "", -1, "too late"),
+                new DeadLetterOrigin(Writer.KAFKA_STREAMS, "orders", null, -1, -1, "", -1, "too late"),
                 List.of(
                         header("__streams.errors.topic", "orders"),
                         header("__streams.errors.partition", "three"),

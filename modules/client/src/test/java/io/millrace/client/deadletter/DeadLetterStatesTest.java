@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.client.deadletter.DeadLetterStates.State;
 import io.millrace.model.record.LogRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class DeadLetterStatesTest {
@@ -23,13 +25,13 @@ class DeadLetterStatesTest {
         var states = new DeadLetterStates(Map.of());
         var first = states.next(0, about(77, 10));
         assertEquals(State.WAITING, first.state());
-        states.setDone(0, first.origin());
+        states.setDone(states.lastPlace(0));
         var second = states.next(0, about(78, 11));
         assertEquals(State.WAITING, second.state());
         assertEquals(State.DUPLICATE, states.next(0, about(77, 14)).state());
-        assertTrue(states.wasSent(first.origin()));
-        assertFalse(states.wasSent(second.origin()));
-        states.setDone(0, first.origin());
+        assertTrue(states.wasSent(first));
+        assertFalse(states.wasSent(second));
+        states.setDone(states.lastPlace(0));
 
         var stored = states.takeChanges();
         assertEquals(Map.of(), states.takeChanges());
@@ -38,13 +40,39 @@ class DeadLetterStatesTest {
         assertEquals(State.REDRIVEN, later.next(0, about(77, 14)).state());
     }
 
+    @Test
+    void aRecordOfAnotherTopicWithTheSameNameIsNoDuplicate() {
+        var states = new DeadLetterStates(Map.of());
+        var found = new ArrayList<State>();
+        for (var id : List.of(new Uuid(1, 1), new Uuid(2, 2), new Uuid(2, 2))) {
+            var headers = new ArrayList<>(DeadLetterFixture.headersFrom("orders", 0, 0, "rejected"));
+            headers.add(DeadLetterFixture.header("__dlq.errors.topic.id", id.toString()));
+            found.add(states.next(0, new LogRecord(found.size(), 0, null, null, headers))
+                    .state());
+        }
+        assertEquals(List.of(State.WAITING, State.WAITING, State.DUPLICATE), found);
+    }
+
+    /// Those of earlier releases, and of Spring Kafka.
+    @Test
+    void withoutTheIdOfTheTopicADuplicateHasTheSameContent() {
+        var letters = new DeadLetterFixture();
+        for (var value : List.of("old", "new", "new"))
+            letters.add(value, DeadLetterFixture.headersFrom("orders", 0, 0, "rejected"));
+        assertEquals(
+                List.of(State.WAITING, State.WAITING, State.DUPLICATE),
+                letters.read(letters.states(), 0).stream()
+                        .map(DeadLetter::state)
+                        .toList());
+    }
+
     /// Deleted records and transaction markers have no dead letter.
     @Test
     void offsetsWithoutARecordLeaveNoGap() {
         var states = new DeadLetterStates(Map.of());
         for (int offset = 100; offset < 200; offset += 2) {
             states.next(0, new LogRecord(offset, 0, null, null, List.of()));
-            states.setDone(0, null);
+            states.setDone(states.lastPlace(0));
         }
         var progress = Objects.requireNonNull(states.takeChanges().get(0));
         assertEquals(199, progress.offset());

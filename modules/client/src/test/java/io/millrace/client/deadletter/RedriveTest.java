@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RedriveTest {
@@ -45,7 +44,7 @@ class RedriveTest {
                 List.of(new SourceRecord("orders", 1, null, bytes("order 77"), List.of(own))),
                 letters.redrive(ALL, 10, 0));
         assertEquals(List.of(), letters.redrive(ALL, 10, 0));
-        assertEquals(new Result(Map.of(), 0, 0, 0, Map.of(), false), letters.result());
+        assertEquals(new Result(Map.of(), 0, 0, 0, Map.of(), 0, List.of(), false), letters.result());
     }
 
     @Test
@@ -60,7 +59,9 @@ class RedriveTest {
         var sent = letters.redrive(ALL, 10, 0);
         assertEquals(List.of("order 1", "a payment"), values(sent));
         assertEquals(-1, sent.getLast().partition(), "the source has fewer partitions now");
-        assertEquals(new Result(Map.of("orders", 1L, "payments", 1L), 1, 3, 1, Map.of(), false), letters.result());
+        assertEquals(
+                new Result(Map.of("orders", 1L, "payments", 1L), 1, 3, 1, Map.of(), 0, List.of(), false),
+                letters.result());
         assertEquals(2, letters.result().redriven());
     }
 
@@ -90,33 +91,16 @@ class RedriveTest {
         var redrive = new Redrive(TOPIC, ALL, 10, states);
         var candidate = redrive.next(letters.read(states, 0).getFirst());
         assertNotNull(candidate);
-        assertTrue(candidate.isAtSource(2));
-        assertFalse(candidate.isAtSource(1), "there is no partition 1");
+        assertTrue(candidate.isAtSource(DeadLetterFixture.source(2)));
+        assertFalse(candidate.isAtSource(DeadLetterFixture.source(1)), "there is no partition 1");
         var own = List.of(new Header("trace", bytes("t1")));
-        assertNull(redrive.complete(candidate, 2, new LogRecord(78, 0, null, bytes("the next one"), own)));
+        assertNull(redrive.complete(
+                candidate, DeadLetterFixture.source(2), new LogRecord(78, 0, null, bytes("the next one"), own)));
         assertEquals(
                 new SourceRecord("orders", 1, null, bytes("order 77"), own),
-                redrive.complete(candidate, 2, new LogRecord(77, 0, null, bytes("order 77"), own)));
-        assertEquals(new Result(Map.of("orders", 1L), 0, 0, 1, Map.of(), false), redrive.result());
-    }
-
-    @Test
-    void theClusterIsAskedOnceWhetherHeadersCanBeTrusted() throws InterruptedException {
-        letters.addRejected(1).add("a", headersFrom("payments", 0, 1, "")).add("b", headersFrom("payments", 0, 2, ""));
-        var states = letters.states();
-        var redrive = new Redrive(TOPIC, ALL, 10, states);
-        var asked = new ArrayList<String>();
-        var confirmed = new ArrayList<Boolean>();
-        for (var letter : letters.read(states, 0)) {
-            confirmed.add(redrive.isConfirmed(Objects.requireNonNull(redrive.next(letter)), source -> {
-                asked.add(source);
-                return source.equals("orders") ? Optional.empty() : Optional.of("forged");
-            }));
-        }
-        assertEquals(List.of(true, false, false), confirmed);
-        assertEquals(List.of("orders", "payments"), asked);
-        assertEquals(
-                Map.of("payments", new Redrive.Unconfirmed(2, "forged")),
-                redrive.result().unconfirmed());
+                redrive.complete(
+                        candidate, DeadLetterFixture.source(2), new LogRecord(77, 0, null, bytes("order 77"), own)));
+        redrive.onSent("orders", candidate.place());
+        assertEquals(new Result(Map.of("orders", 1L), 0, 0, 1, Map.of(), 0, List.of(), false), redrive.result());
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.client.deadletter.DeadLetterPurge;
 import io.millrace.client.deadletter.DeadLetterSelection;
+import io.millrace.client.deadletter.DeadLetterTopicId;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;
@@ -146,6 +147,7 @@ public final class DeadLetterRoutes {
         var topic = request.parameter("topic");
         var wanted = RequestJson.parse(request.body().array(), PURGE_EXAMPLE, Purge::read);
         var scan = new DeadLetterScan(request.kafka(), topic);
+        var id = DeadLetterTopicId.find(request.kafka(), topic);
         if (wanted.isRedrivenOnly()) scan.readProgress();
         else scan.tryReadProgress();
         var purge = new DeadLetterPurge(topic, wanted.isRedrivenOnly(), wanted.beforeMs(), scan.states());
@@ -153,6 +155,7 @@ public final class DeadLetterRoutes {
             purge.add(letter);
             return true;
         });
+        id.requireUnchanged(request.kafka());
         if (!wanted.isPreview())
             for (var end : purge.ends().entrySet()) delete(request.kafka(), topic, end.getKey(), end.getValue());
         return RestResponse.json(

@@ -47,27 +47,24 @@ final class DeadLetterScan {
         this.partitions = IntStream.range(0, count).boxed().toList();
     }
 
-    /// Reads which dead letters were sent back, after every redrive that has begun has ended. Only for a redrive,
-    /// which has ended the others.
-    void awaitProgress() throws IOException, InterruptedException {
-        states = new DeadLetterStates(progress(kafka, topic, partitions, true));
+    /// For a redrive, which has read the progress itself.
+    void setStates(DeadLetterStates states) {
+        this.states = states;
     }
 
     /// Reads which dead letters were sent back until now. A redrive that has begun does not count, also if it was
     /// interrupted and its transaction is still open.
     void readProgress() throws IOException, InterruptedException {
-        states = new DeadLetterStates(progress(kafka, topic, partitions, false));
+        states = new DeadLetterStates(progress(kafka, topic, partitions));
     }
 
     /// Which dead letters were sent back, by partition.
-    ///
-    /// @param isStable whether to wait until every redrive that has begun has ended
+
     private static Map<Integer, RedriveProgress> progress(
-            KafkaSession kafka, String topic, Collection<Integer> partitions, boolean isStable)
-            throws IOException, InterruptedException {
+            KafkaSession kafka, String topic, Collection<Integer> partitions) throws IOException, InterruptedException {
         var progress = new TreeMap<Integer, RedriveProgress>();
         new CoordinatorRequests(RedriveProgress.groupOf(topic))
-                .committed(kafka, Map.of(topic, partitions), isStable)
+                .committed(kafka, Map.of(topic, partitions), false)
                 .getOrDefault(topic, Map.of())
                 .forEach((partition, offset) ->
                         progress.put(partition, RedriveProgress.of(offset.offset(), offset.metadata())));
@@ -78,7 +75,7 @@ final class DeadLetterScan {
     static @Nullable Map<Integer, RedriveProgress> permittedProgress(
             KafkaSession kafka, String topic, Collection<Integer> partitions) throws IOException, InterruptedException {
         try {
-            return progress(kafka, topic, partitions, false);
+            return progress(kafka, topic, partitions);
         } catch (ClientException e) {
             if (e.isMissingRight()) return null;
             throw e;

@@ -101,6 +101,7 @@ public final class Problem extends Exception {
                         failure.detail(),
                         "when all of them run the new release, type: millrace cluster upgrade");
             case Failure.Stopping _ -> of(503, "stopping", failure.detail(), "ask another node");
+            case Failure.TooManyGaps gaps -> of(409, "conflict", gaps.detail(), gaps.advice());
             case Failure.Fenced _ -> of(409, "conflict", failure.detail(), "what this one had committed remains");
             case Failure.TooManyWaiting _, Failure.TooManyMembers _, Failure.NoMemory _ ->
                 of(503, "busy", failure.detail(), "retry later, or ask another node");

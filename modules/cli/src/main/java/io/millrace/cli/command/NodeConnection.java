@@ -1,0 +1,79 @@
+package io.millrace.cli.command;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.network.ChannelState;
+import org.apache.kafka.common.network.NetworkSend;
+import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.SendBuilder;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/// A connection to a node, for one request at a time. After an exception it has to be closed.
+final class NodeConnection implements AutoCloseable {
+
+    private static final int CONNECT_TIMEOUT_MS = 2_000;
+    private static final int POLL_MS = 100;
+    private static final long NO_IDLE_TIMEOUT = -1;
+    private static final String CONNECTION = "node";
+
+    private final InetSocketAddress address;
+    private final Metrics metrics = new Metrics();
+    private final Selector selector;
+    private int requests;
+
+    /// Connects with the first request.
+    ///
+    /// @param maxBytes a longer response is not one of a node: something else listens at that address
+    NodeConnection(AdminClientConfig config, InetSocketAddress address, int maxBytes) {
+        var logContext = new LogContext();
+        var channels = ClientUtils.createChannelBuilder(config, Time.SYSTEM, logContext);
+        this.address = address;
+        this.selector = new Selector(
+                maxBytes, NO_IDLE_TIMEOUT, metrics, Time.SYSTEM, CONNECTION, Map.of(), false, channels, logContext);
+    }
+
+    /// @throws SocketTimeoutException when there is no response in time
+    /// @throws IOException            when the node closes the connection, or refuses the login
+    AbstractResponse send(ApiKeys api, short version, ApiMessage request, int timeoutMs) throws IOException {
+        long startNs = System.nanoTime();
+        if (requests == 0)
+            selector.connect(
+                    CONNECTION, address, Selectable.USE_DEFAULT_BUFFER_SIZE, Selectable.USE_DEFAULT_BUFFER_SIZE);
+        while (!selector.isChannelReady(CONNECTION)) poll(startNs, Math.min(timeoutMs, CONNECT_TIMEOUT_MS));
+        var header = new RequestHeader(api, version, "millrace-cli", requests++);
+        selector.send(new NetworkSend(CONNECTION, SendBuilder.buildRequestSend(header, request)));
+        do poll(startNs, timeoutMs);
+        while (selector.completedReceives().isEmpty());
+        return AbstractResponse.parseResponse(
+                selector.completedReceives().iterator().next().payload(), header);
+    }
+
+    private void poll(long startNs, int timeoutMs) throws IOException {
+        selector.poll(POLL_MS);
+        var end = selector.disconnected().get(CONNECTION);
+        if (end != null && end.state() == ChannelState.State.NOT_CONNECTED)
+            throw new IOException(
+                    "cannot connect to %s:%d".formatted(address.getHostString(), address.getPort()), end.exception());
+        if (end != null) throw new IOException("the node has closed the connection: " + end.state(), end.exception());
+        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs) > timeoutMs)
+            throw new SocketTimeoutException("no response within %d ms".formatted(timeoutMs));
+    }
+
+    @Override
+    public void close() {
+        selector.close();
+        metrics.close();
+    }
+}
