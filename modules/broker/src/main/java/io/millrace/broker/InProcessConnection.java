@@ -70,8 +70,8 @@ public final class InProcessConnection extends SocketlessConnection implements A
         return connection;
     }
 
-    /// A connection of a user that has logged in to another node.
-    static InProcessConnection ofUser(FrameHandler handler, Loop loop, Client client, KafkaPrincipal user) {
+    /// A connection of a user that needs no login here: it has a certificate, or has logged in to another node.
+    public static InProcessConnection ofUser(FrameHandler handler, Loop loop, Client client, KafkaPrincipal user) {
         var connection = new InProcessConnection(handler, loop, client);
         ConnectionState.of(connection).setPrincipal(user);
         return connection;

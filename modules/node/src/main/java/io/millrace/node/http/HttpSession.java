@@ -30,6 +30,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +67,9 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     private final InProcessConnection connection;
     private final Cluster cluster;
     private volatile boolean isClosed;
+
+    /// Null until the thread of a request asks for it.
+    private volatile @Nullable CompletableFuture<KafkaPrincipal> principal;
 
     /// When the connection was last found usable.
     private volatile long checkedNs;
@@ -144,10 +148,14 @@ final class HttpSession implements KafkaSession, AutoCloseable {
         }
     }
 
+    /// The event loop is asked only once: nobody asks before the login, and there is no second login.
     private CompletableFuture<KafkaPrincipal> principal() {
-        var principal = new CompletableFuture<KafkaPrincipal>();
-        connection.loop().execute(() -> principal.complete(connection.principal()));
-        return principal;
+        var known = principal;
+        if (known != null) return known;
+        var asked = new CompletableFuture<KafkaPrincipal>();
+        connection.loop().execute(() -> asked.complete(connection.principal()));
+        principal = asked;
+        return asked;
     }
 
     @Override

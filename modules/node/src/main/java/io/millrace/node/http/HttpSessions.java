@@ -3,7 +3,6 @@ package io.millrace.node.http;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.broker.CertificateFrameHandler;
 import io.millrace.broker.InProcessConnection;
 import io.millrace.client.KafkaSession;
 import io.millrace.config.SaslSettings;
@@ -149,18 +148,34 @@ final class HttpSessions implements KafkaSessions {
     }
 
     private HttpSession anonymous(Credentials credentials) throws Problem {
-        if (!credentials.certificateName().isEmpty())
-            return connect(credentials, new CertificateFrameHandler(handlers.anonymous(), handlers.certificates()));
+        if (!credentials.certificateName().isEmpty()) return connectWithCertificate(credentials);
         if (handlers.mayBeAnonymous().includes(credentials.address().getAddress()))
             return connect(credentials, handlers.anonymous());
         throw unauthorized("this cluster needs a login");
     }
 
     private HttpSession connect(Credentials credentials, FrameHandler handler) {
-        var loop = loops.get(Math.floorMod(opened.getAndIncrement(), loops.size()));
-        var client = new InProcessConnection.Client(
-                credentials.address(), credentials.certificateName(), cluster.listener());
-        return new HttpSession(InProcessConnection.open(handler, loop, client), cluster);
+        return new HttpSession(InProcessConnection.open(handler, nextLoop(), clientOf(credentials)), cluster);
+    }
+
+    /// The user is known at once, because the first request of the session may go to another node.
+    private HttpSession connectWithCertificate(Credentials credentials) throws Problem {
+        KafkaPrincipal user;
+        try {
+            user = handlers.certificates().apply(credentials.certificateName());
+        } catch (IllegalArgumentException e) {
+            throw unauthorized(String.valueOf(e.getMessage()));
+        }
+        return new HttpSession(
+                InProcessConnection.ofUser(handlers.anonymous(), nextLoop(), clientOf(credentials), user), cluster);
+    }
+
+    private Loop nextLoop() {
+        return loops.get(Math.floorMod(opened.getAndIncrement(), loops.size()));
+    }
+
+    private InProcessConnection.Client clientOf(Credentials credentials) {
+        return new InProcessConnection.Client(credentials.address(), credentials.certificateName(), cluster.listener());
     }
 
     /// Some clients, such as Python's `requests`, send ISO 8859-1 whatever the challenge asks for.

@@ -177,6 +177,13 @@ class HttpSessionsTest implements FrameHandler {
         assertEquals(3, logins.size());
     }
 
+    /// A route may ask who the client is before it sends anything.
+    @Test
+    void aClientWithACertificateIsItsUserFromTheBeginning() throws Exception {
+        var session = sessions.open(new Credentials(new InetSocketAddress("10.0.0.1", 5_000), "", "CN=ada"));
+        assertEquals("User:CN=ada", session.user());
+    }
+
     @Test
     void aRefusedLoginIsNotRemembered() throws Exception {
         assertLoginRequired("10.0.0.1", basic("ada:guess"));
