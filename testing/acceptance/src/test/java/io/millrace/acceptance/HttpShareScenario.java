@@ -72,6 +72,17 @@ class HttpShareScenario {
     }
 
     @Test
+    void aGroupThatForbidsRenewalsSaysSo(BrokerProcess broker) {
+        var worker = HttpWorker.of(broker, 1);
+        TestTopics.setGroupConfig(broker, worker.group(), "share.renew.acknowledge.enable", "false");
+        worker.write("photo");
+        var message = worker.receiveOne("");
+        var detail = worker.acknowledge(409, "renew", message, "").at("/detail").asText();
+        assertTrue(detail.contains("share.renew.acknowledge.enable"), detail);
+        worker.acknowledge(200, "accept", message, "");
+    }
+
+    @Test
     void aKafkaClientAndAWorkerShareTheMessages(BrokerProcess broker) {
         var worker = HttpWorker.of(broker, 1);
         worker.write("first", "second");

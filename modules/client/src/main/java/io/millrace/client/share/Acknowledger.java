@@ -3,6 +3,8 @@ package io.millrace.client.share;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.UnansweredException;
+import io.millrace.config.GroupSettings;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import java.time.Duration;
@@ -57,7 +59,7 @@ final class Acknowledger {
 
     /// Returns the receipts that have failed.
     ///
-    /// @throws ClientException when the client may not use the group
+    /// @throws ClientException when the client may not use the group, or the group forbids renewals
     Map<Receipt, Failure> acknowledge(Collection<Receipt> receipts) throws ClientException, InterruptedException {
         var failures = new HashMap<Receipt, Failure>();
         var pending = partsOf(receipts);
@@ -84,6 +86,7 @@ final class Acknowledger {
             throws ClientException, InterruptedException {
         if (code == Errors.NONE) return;
         if (code == Errors.GROUP_AUTHORIZATION_FAILED) throw new ClientException(requests.refusal(code, null));
+        if (code == Errors.INVALID_RECORD_STATE && what instanceof Acknowledgement.Renew) requireRenewals();
         var holder = part.holder();
         int count = part.offsets().size();
         if (code == Errors.INVALID_RECORD_STATE && count > 1) {
@@ -96,16 +99,24 @@ final class Acknowledger {
             failures.put(new Receipt(holder.partition(), offset, holder.lease()), failure);
     }
 
+    /// A leader has the same error for a forbidden renewal as for a lost lock.
+    private void requireRenewals() throws ClientException, InterruptedException {
+        var name = GroupSettings.SHARE_RENEW.name();
+        var value = requests.kafka()
+                .image()
+                .config(ConfigResource.Kind.GROUP, requests.group())
+                .get(name);
+        if (value != null && value.strip().equalsIgnoreCase("false"))
+            throw new ClientException(
+                    requests.refusal(Errors.POLICY_VIOLATION, "it forbids renewals (setting %s)".formatted(name)));
+    }
+
     /// The topic is not named: the client may have only its id.
     private Failure failureOf(Errors code) {
         if (code == Errors.INVALID_RECORD_STATE) return new Failure.LockLost();
         var reason = switch (code) {
             case UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION -> "its topic does not exist any more";
             case TOPIC_AUTHORIZATION_FAILED -> "the user needs the right to read its topic";
-            case INVALID_REQUEST ->
-                what instanceof Acknowledgement.Renew
-                        ? "the group forbids renewals (setting share.renew.acknowledge.enable)"
-                        : code.message();
             default -> code.message();
         };
         return new Failure.Refused(code, "the message of this receipt: " + reason);

@@ -24,7 +24,7 @@ final class Receive {
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     /// How often a waiting request looks for changes of its topics.
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /// After so many fetches with nothing but gaps, a request goes on only if it has time left.
     private static final int MAX_ROUNDS = 100;

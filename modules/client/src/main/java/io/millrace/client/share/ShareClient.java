@@ -69,7 +69,7 @@ public final class ShareClient implements AutoCloseable {
 
     /// Returns the receipts that have failed; the others are acknowledged, and that is on the disk.
     ///
-    /// @throws ClientException when the client may not use the group
+    /// @throws ClientException when the client may not use the group, or the group forbids renewals
     public Map<Receipt, Failure> acknowledge(
             KafkaSession kafka, String group, Collection<Receipt> receipts, Acknowledgement what)
             throws ClientException, InterruptedException {

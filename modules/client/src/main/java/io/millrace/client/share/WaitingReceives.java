@@ -5,6 +5,7 @@ import io.millrace.client.UnansweredException;
 import io.millrace.client.read.Wakeup;
 import io.millrace.model.PartitionId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,18 +19,21 @@ import org.jspecify.annotations.Nullable;
 
 /// The requests of one member that wait for messages. One thread for each leader sends probes for all of them, and
 /// calls the request that has waited longest. So waiting requests cost the leaders nothing, and a new message
-/// wakes one request. Any thread may use this.
+/// wakes few requests. Any thread may use this.
 final class WaitingReceives {
 
     /// A probe ends after this time, to follow new leaders and partitions.
     private static final Duration PROBE_TIME = Duration.ofMillis(500);
 
-    /// For how long the next probe waits for the fetch of a request that was called.
+    /// For how long the next probe waits for the fetches of the requests that were called.
     private static final long FETCH_TIMEOUT_MS = 100;
 
     /// A probe may report what no fetch gets, such as an error. Then the pause before the next probe doubles up to
     /// here.
     private static final long MAX_PAUSE_MS = 100;
+
+    /// While all called requests find messages, each probe calls twice as many requests, up to here.
+    private static final int MAX_CALLS = 64;
 
     /// One wait of a request.
     static final class Waiter {
@@ -98,8 +102,12 @@ final class WaitingReceives {
     private void watch(int leader) {
         try {
             long pauseMs = 0;
+            int calls = 1;
             for (var probe = nextProbe(leader); probe != null; probe = nextProbe(leader)) {
-                boolean isInVain = hasNews(leader, probe) && !callFirst();
+                int called = hasNews(leader, probe) ? calls : 0;
+                int missed = call(called);
+                calls = called > 0 && missed == 0 ? Math.min(2 * calls, MAX_CALLS) : 1;
+                boolean isInVain = called > 0 && missed == called;
                 pauseMs = isInVain ? Math.clamp(2 * pauseMs, 1, MAX_PAUSE_MS) : 0;
                 if (isInVain) Thread.sleep(pauseMs);
             }
@@ -111,6 +119,7 @@ final class WaitingReceives {
     /// Null if nobody waits for this node: then its thread ends.
     private synchronized @Nullable Probe nextProbe(int leader) {
         if (!waiters.isEmpty()) {
+            followLeaders(waiters.getFirst());
             var kafka = waiters.getFirst().kafka;
             var partitions = member.assignment().byLeader(kafka.image(), 0).get(leader);
             if (partitions != null)
@@ -131,16 +140,20 @@ final class WaitingReceives {
         }
     }
 
-    /// Returns false if the request has found nothing. Without the wait for its fetch, the next probe would report
-    /// the same message.
-    private boolean callFirst() throws InterruptedException {
-        Waiter first;
+    /// Calls the first requests, and returns how many have found nothing. Without the wait for their fetches, the
+    /// next probe would report the same messages.
+    private int call(int count) throws InterruptedException {
+        var called = new ArrayList<Waiter>();
         synchronized (this) {
-            if (waiters.isEmpty()) return true;
-            first = waiters.removeFirst();
-            first.isCalled = true;
+            while (called.size() < count && !waiters.isEmpty()) called.add(waiters.removeFirst());
+            for (var waiter : called) waiter.isCalled = true;
         }
-        first.wakeup.wake();
-        return !Boolean.FALSE.equals(first.outcome.poll(FETCH_TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        for (var waiter : called) waiter.wakeup.wake();
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FETCH_TIMEOUT_MS);
+        int missed = 0;
+        for (var waiter : called)
+            if (Boolean.FALSE.equals(waiter.outcome.poll(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)))
+                missed++;
+        return missed;
     }
 }

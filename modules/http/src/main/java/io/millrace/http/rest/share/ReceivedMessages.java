@@ -54,8 +54,15 @@ final class ReceivedMessages implements StreamedBody {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("this node is stopping");
         }
-        json.endArray().field("lock_ms", messages.lockMs()).endObject().newLine();
-        StreamedBody.send(out, json.toBytes());
+        // a client that has gone refuses the first part, and then the second part fails
+        out.write(json.takeBytes());
+        out.flush();
+        out.write(json.endArray()
+                .field("lock_ms", messages.lockMs())
+                .endObject()
+                .newLine()
+                .toBytes());
+        out.close();
         messages.onDelivered();
     }
 
