@@ -30,6 +30,11 @@ public enum ClusterScenario {
     /// Clients also write records that are delivered later. The wall clocks of the nodes agree.
     DELAYS,
 
+    /// Naive workers process a queue with order by key, priorities, backoff, delays, times to live, a view, dead
+    /// letters and deletion after consuming, switched on together by the seed. In some runs, partitions move
+    /// between nodes. The wall clocks of the nodes agree.
+    QUEUES,
+
     /// Tombstones, transaction markers, producers, transactional ids, offsets and tokens expire within seconds. The
     /// seed chooses one of [#FIXED], [#REASSIGNMENTS], [#REMOVALS] and [#DISKS] for the nodes.
     EXPIRY;

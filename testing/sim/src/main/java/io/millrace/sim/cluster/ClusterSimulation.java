@@ -54,6 +54,9 @@ public final class ClusterSimulation {
     private static final Set<ClusterScenario> HAVE_FIVE_NODES =
             Set.of(ClusterScenario.REASSIGNMENTS, ClusterScenario.REMOVALS);
 
+    private static final Set<ClusterScenario> NEED_THE_SAME_TIME =
+            Set.of(ClusterScenario.DELAYS, ClusterScenario.QUEUES);
+
     /// Further settings while the cluster balances itself.
     private static final Map<String, String> BALANCE_SETTINGS = Map.of(
             ServerSettings.BALANCE.name(), "true",
@@ -88,7 +91,7 @@ public final class ClusterSimulation {
         boolean hasExpiry = chosen == ClusterScenario.EXPIRY;
         this.scenario = hasExpiry ? WITH_EXPIRY.get(random.nextInt(WITH_EXPIRY.size())) : chosen;
         this.timers = hasExpiry ? Timers.drawShort(random) : Timers.LONG;
-        this.changesClocks = hasExpiry ? random.nextBoolean() : scenario != ClusterScenario.DELAYS;
+        this.changesClocks = hasExpiry ? random.nextBoolean() : !NEED_THE_SAME_TIME.contains(scenario);
         this.simulation = new SimulationContext(random.split(), trace);
         int size = random.nextInt(5) == 0 || HAVE_FIVE_NODES.contains(scenario) ? 5 : 3;
         var serverSettings = new HashMap<>(SETTINGS);
@@ -157,6 +160,8 @@ public final class ClusterSimulation {
             if (!changesClocks) workloads.add(new TokenExpiry(simulation, nodes, invariantChecker, random.split()));
         } else if (scenario == ClusterScenario.SHARES) {
             workloads = Workloads.drawWithShareGroups(context);
+        } else if (scenario == ClusterScenario.QUEUES) {
+            workloads = Workloads.drawWithQueue(context);
         } else {
             workloads = Workloads.draw(context);
         }

@@ -1,48 +1,35 @@
 package io.millrace.sim.workload;
 
 import io.millrace.config.TopicSettings;
-import io.millrace.model.record.RecordBatch;
 import io.millrace.sim.InvariantViolation;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// An idempotent producer writes to a topic that delays all records. A consumer must get each of them once, and
 /// those that were acknowledged for certain.
 final class DelayedRecordsWorkload implements Workload {
 
-    private static final int INIT_PRODUCER_ID = 4;
-    private static final int RESPONSE_TIMEOUT_MS = 1_500;
-    private static final int MAX_UNACKNOWLEDGED = 10;
     private static final int MAX_DELAY_MS = 4_000;
     private static final int MAX_PARTITIONS = 3;
 
     /// A second copy of a record would arrive within this time after the last record.
     private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(12);
 
-    private static final RetriableErrors INIT_ERRORS =
-            RetriableErrors.of(Errors.COORDINATOR_LOAD_IN_PROGRESS, Errors.COORDINATOR_NOT_AVAILABLE);
-
     private final WorkloadContext context;
     private final SimKafkaClient client;
     private final int thinkMs;
-    private final List<PartitionProducer> producers = new ArrayList<>();
 
     /// The offsets of the records that were read, by id.
     private final Map<Long, Long> offsets = new HashMap<>();
 
     private final Set<Long> acknowledged = new HashSet<>();
-    private @Nullable TopicHistory history;
+    private @Nullable IdempotentWriter producer;
     private long lastReadNs;
     private boolean isFinishing;
 
@@ -67,55 +54,20 @@ final class DelayedRecordsWorkload implements Workload {
         var created = new TopicHistory(context.simulation(), spec, id);
         var writer = new RecordWriter(client, created, "producer of delayed records");
         writer.start(true);
-        initProducerId(writer);
+        var started = new IdempotentWriter(client, writer, (recordIds, _) -> acknowledged.addAll(recordIds));
+        started.start(() -> produce(started));
         for (int partition = 0; partition < spec.partitions(); partition++)
             read(partition, new PartitionCursor(client, created, partition, 0, true));
-        history = created;
-    }
-
-    private void initProducerId(RecordWriter writer) {
-        var request = new InitProducerIdRequestData()
-                .setTransactionalId(null)
-                .setTransactionTimeoutMs(60_000)
-                .setProducerId(RecordBatch.NO_PRODUCER_ID)
-                .setProducerEpoch(RecordBatch.NO_PRODUCER_EPOCH);
-        client.<InitProducerIdResponseData>send(client.randomNode(), request, INIT_PRODUCER_ID, RESPONSE_TIMEOUT_MS)
-                .thenAccept(result -> {
-                    if (result.isEmpty()
-                            || INIT_ERRORS.mustRetry(Errors.forCode(result.get().errorCode()), writer)) {
-                        schedule(50, () -> initProducerId(writer));
-                        return;
-                    }
-                    var identity = new SimProducerId(
-                            result.get().producerId(), result.get().producerEpoch());
-                    for (int partition = 0; partition < writer.history().partitions(); partition++)
-                        producers.add(new PartitionProducer(client, writer, partition, identity, 0, new Outcomes()));
-                    produce(writer);
-                });
-    }
-
-    private final class Outcomes implements PartitionProducer.Callback {
-
-        @Override
-        public void onAcknowledged(int partition, List<Long> recordIds, long baseOffset) {
-            acknowledged.addAll(recordIds);
-        }
-
-        @Override
-        public boolean onError(Errors code, String what) {
-            throw new InvariantViolation(
-                    "P3", "a producer of delayed records got the error %s: %s".formatted(code, what));
-        }
+        producer = started;
     }
 
     private void schedule(int ms, Runnable work) {
         client.loop().schedule(TimeUnit.MILLISECONDS.toNanos(ms), work);
     }
 
-    private void produce(RecordWriter writer) {
+    private void produce(IdempotentWriter writer) {
         if (isFinishing) return;
-        var producer = producers.get(client.random().nextInt(producers.size()));
-        if (producer.unacknowledged() < MAX_UNACKNOWLEDGED) producer.send(writer.randomBatchSize());
+        writer.sendBatch();
         schedule(1 + client.random().nextInt(thinkMs), () -> produce(writer));
     }
 
@@ -144,10 +96,9 @@ final class DelayedRecordsWorkload implements Workload {
 
     @Override
     public boolean isFinished() {
-        return history != null
-                && !producers.isEmpty()
+        return producer != null
                 && client.nowNs() - lastReadNs > QUIET_NS // first, because this is called after every event
-                && producers.stream().allMatch(producer -> producer.unacknowledged() == 0)
+                && producer.isDone()
                 && offsets.keySet().containsAll(acknowledged);
     }
 
@@ -156,6 +107,6 @@ final class DelayedRecordsWorkload implements Workload {
         var missing = new HashSet<>(acknowledged);
         missing.removeAll(offsets.keySet());
         return "delayed records: %d acknowledged, %d read, %d missing; %s"
-                .formatted(acknowledged.size(), offsets.size(), missing.size(), producers);
+                .formatted(acknowledged.size(), offsets.size(), missing.size(), producer);
     }
 }

@@ -21,6 +21,12 @@ final class RecordWriter {
     private final int historyClient;
     private final int producerNumber;
     private int recordCount;
+    private Decorator decorator = (_, _, record) -> record;
+
+    /// Changes the records before they are sent.
+    interface Decorator {
+        LogRecord decorate(long recordId, int partition, LogRecord record);
+    }
 
     /// @param name the producer's name in messages, without its number
     RecordWriter(SimKafkaClient client, TopicHistory history, String name) {
@@ -37,6 +43,10 @@ final class RecordWriter {
 
     TopicHistory history() {
         return history;
+    }
+
+    void setDecorator(Decorator decorator) {
+        this.decorator = decorator;
     }
 
     /// Must be called before the first record is written.
@@ -61,7 +71,8 @@ final class RecordWriter {
             recordIds.add(recordId);
             var value =
                     RecordId.newValue(recordId, partition, client.random().nextInt(MAX_FILLER_BYTES), client.random());
-            batch.add(LogRecord.of(timeMs, history.retentionModel().keyOf(recordId), ByteBuffer.wrap(value)));
+            var record = LogRecord.of(timeMs, history.retentionModel().keyOf(recordId), ByteBuffer.wrap(value));
+            batch.add(decorator.decorate(recordId, partition, record));
             history.addEvent(historyClient, new Event.Sent(client.nowNs(), partition, recordId));
         }
         return recordIds;

@@ -52,13 +52,15 @@ final class ShareGroupAdmin {
             Set.of(Errors.NON_EMPTY_GROUP, Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.FENCED_STATE_EPOCH));
 
     private final SimKafkaClient client;
-    private final ShareGroupSpec spec;
+    private final String name;
+    private final Map<String, String> configs;
     private final CoordinatorLocator coordinator;
 
-    ShareGroupAdmin(SimKafkaClient client, ShareGroupSpec spec) {
+    ShareGroupAdmin(SimKafkaClient client, String name, Map<String, String> configs) {
         this.client = client;
-        this.spec = spec;
-        this.coordinator = new CoordinatorLocator(client, spec.name());
+        this.name = name;
+        this.configs = configs;
+        this.coordinator = new CoordinatorLocator(client, name);
     }
 
     /// Sets the configs of the group; retries until that succeeds.
@@ -70,13 +72,12 @@ final class ShareGroupAdmin {
 
     private void configure(Promise<Boolean> configured) {
         var settings = new AlterableConfigCollection();
-        spec.configs()
-                .forEach((name, value) ->
-                        settings.add(new AlterableConfig().setName(name).setValue(value)));
+        configs.forEach(
+                (key, value) -> settings.add(new AlterableConfig().setName(key).setValue(value)));
         var resources = new AlterConfigsResourceCollection();
         resources.add(new AlterConfigsResource()
                 .setResourceType(ConfigResource.Type.GROUP.id())
-                .setResourceName(spec.name())
+                .setResourceName(name)
                 .setConfigs(settings));
         var request = new IncrementalAlterConfigsRequestData().setResources(resources);
         client.<IncrementalAlterConfigsResponseData>send(
@@ -85,7 +86,7 @@ final class ShareGroupAdmin {
                     var code = result.map(response -> response.responses().getFirst())
                             .map(response -> Errors.forCode(response.errorCode()))
                             .orElse(Errors.REQUEST_TIMED_OUT);
-                    if (CONFIG_ERRORS.mustRetry(code, "configuring " + spec))
+                    if (CONFIG_ERRORS.mustRetry(code, "configuring " + name))
                         client.loop().schedule(RETRY_DELAY_NS, () -> configure(configured));
                     else configured.complete(true);
                 });
@@ -96,9 +97,7 @@ final class ShareGroupAdmin {
         var all = IntStream.range(0, partitions).boxed().toList();
         var ofTopic =
                 new DescribeShareGroupOffsetsRequestTopic().setTopicName(topic).setPartitions(all);
-        var group = new DescribeShareGroupOffsetsRequestGroup()
-                .setGroupId(spec.name())
-                .setTopics(List.of(ofTopic));
+        var group = new DescribeShareGroupOffsetsRequestGroup().setGroupId(name).setTopics(List.of(ofTopic));
         var request = new DescribeShareGroupOffsetsRequestData().setGroups(List.of(group));
         return coordinator
                 .<DescribeShareGroupOffsetsResponseData>send(request, DESCRIBE_OFFSETS, REQUEST_TIMEOUT_MS)
@@ -110,14 +109,14 @@ final class ShareGroupAdmin {
     private Map<Integer, Long> startOffsets(DescribeShareGroupOffsetsResponseGroup response) {
         var code = Errors.forCode(response.errorCode());
         if (CoordinatorLocator.COORDINATOR_CHANGED.contains(code)) coordinator.invalidate();
-        if (code == Errors.GROUP_ID_NOT_FOUND || GROUP_ERRORS.mustRetry(code, "describing " + spec)) return Map.of();
+        if (code == Errors.GROUP_ID_NOT_FOUND || GROUP_ERRORS.mustRetry(code, "describing " + name)) return Map.of();
         var offsets = new TreeMap<Integer, Long>();
         for (var partition : response.topics().getFirst().partitions()) {
             long offset = partition.startOffset();
             if (partition.errorCode() != Errors.NONE.code() || offset < 0) continue;
             offsets.put(partition.partitionIndex(), offset);
             if (partition.lag() < -1)
-                throw new InvariantViolation("P3", "%s has a negative lag: %s".formatted(spec, partition));
+                throw new InvariantViolation("P3", "%s has a negative lag: %s".formatted(name, partition));
         }
         return offsets;
     }
@@ -139,8 +138,7 @@ final class ShareGroupAdmin {
                 .setStartOffset(offset)));
         var topics = new AlterShareGroupOffsetsRequestTopicCollection();
         topics.add(new AlterShareGroupOffsetsRequestTopic().setTopicName(topic).setPartitions(partitions));
-        var request =
-                new AlterShareGroupOffsetsRequestData().setGroupId(spec.name()).setTopics(topics);
+        var request = new AlterShareGroupOffsetsRequestData().setGroupId(name).setTopics(topics);
         coordinator
                 .<AlterShareGroupOffsetsResponseData>send(request, ALTER_OFFSETS, RESET_TIMEOUT_MS)
                 .thenAccept(result -> {
@@ -154,11 +152,11 @@ final class ShareGroupAdmin {
     private boolean isReset(AlterShareGroupOffsetsResponseData response) {
         var code = Errors.forCode(response.errorCode());
         if (CoordinatorLocator.COORDINATOR_CHANGED.contains(code)) coordinator.invalidate();
-        if (RESET_ERRORS.mustRetry(code, "a reset of " + spec)) return false;
+        if (RESET_ERRORS.mustRetry(code, "a reset of " + name)) return false;
         boolean isDone = true;
         for (var topic : response.responses())
             for (var partition : topic.partitions())
-                isDone &= !RESET_ERRORS.mustRetry(Errors.forCode(partition.errorCode()), "a reset of " + spec);
+                isDone &= !RESET_ERRORS.mustRetry(Errors.forCode(partition.errorCode()), "a reset of " + name);
         return isDone;
     }
 }

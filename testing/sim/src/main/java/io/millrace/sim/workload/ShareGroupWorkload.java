@@ -55,7 +55,7 @@ final class ShareGroupWorkload implements Workload {
         this.group = new ShareGroupChecker(history, spec);
         this.leaderships = context.leaderships();
         this.client = context.newClient();
-        this.admin = new ShareGroupAdmin(client, spec);
+        this.admin = new ShareGroupAdmin(client, spec.name(), spec.configs());
         int size = MIN_MEMBERS + context.random().nextInt(MAX_MEMBERS - MIN_MEMBERS + 1);
         for (int i = 0; i < size; i++)
             slots.add(new MemberSlot(context.newClient(), history.registerClient("share consumer " + i)));

@@ -13,8 +13,9 @@ final class ShareTopicWorkload implements Workload {
     /// @param groups the groups that `topic` has
     ShareTopicWorkload(SimKafkaClient client, List<ShareGroupSpec> groups, TopicWorkload topic) {
         this.client = client;
-        this.groups =
-                groups.stream().map(group -> new ShareGroupAdmin(client, group)).toList();
+        this.groups = groups.stream()
+                .map(group -> new ShareGroupAdmin(client, group.name(), group.configs()))
+                .toList();
         this.topic = topic;
     }
 

@@ -105,6 +105,14 @@ public final class Workloads {
         return new ShareTopicWorkload(admin.client(), groups, new TopicWorkload(context, admin, spec, factories));
     }
 
+    /// Draws the workloads of a run with a queue.
+    public static List<Workload> drawWithQueue(WorkloadContext context) {
+        var workloads = new ArrayList<Workload>();
+        if (context.random().nextInt(4) == 0) workloads.add(reassignments(context));
+        workloads.add(new QueueWorkload(context));
+        return workloads;
+    }
+
     /// Draws the workloads of a run in which everything expires soon.
     public static List<Workload> drawWithExpiry(WorkloadContext context, Timers timers) {
         return new ArrayList<>(List.of(new ExpiryWorkload(context, timers)));

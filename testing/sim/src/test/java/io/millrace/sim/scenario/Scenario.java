@@ -78,6 +78,12 @@ enum Scenario {
             new ClusterSimulation(ClusterScenario.DELAYS, seed, trace).run();
         }
     },
+    QUEUES {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new ClusterSimulation(ClusterScenario.QUEUES, seed, trace).run();
+        }
+    },
     EXPIRY {
         @Override
         void run(long seed, @Nullable Consumer<String> trace) {
