@@ -82,6 +82,8 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// before they were due, and only `__delayed_records` recognizes them. That cannot be the case if the record
     /// was due when it was created, as a copy is.
     private boolean isDue(LogRecord record, long timeMs) {
+        // a duration begins at the arrival, whatever the clock of the producer says
+        if (record.headers().stream().noneMatch(header -> header.key().equals(DueTime.AT))) return false;
         // the batch of a one-time producer is built again, with new timestamps, when its request is repeated
         boolean keepsTimestamps = !OneTimeProducers.isOneTime(batch.producerId());
         if (keepsTimestamps && timeMs <= record.timestampMs() && timeMs <= nowMs + MAX_CLOCK_SKEW_MS) return true;

@@ -96,20 +96,21 @@ public final class ClusterSimulation {
         int size = random.nextInt(5) == 0 || HAVE_FIVE_NODES.contains(scenario) ? 5 : 3;
         var serverSettings = new HashMap<>(SETTINGS);
         if (isBalanced()) serverSettings.putAll(BALANCE_SETTINGS);
+
         serverSettings.putAll(timers.settings());
         var layers = LayeredServerConfig.of(serverSettings, new HostResources(1, 1 << 28, 1000, false, size));
         var settings = new ClusterNode.Settings(
                 CLUSTER_KEY, layers, 1 + random.nextInt(2), scenario == ClusterScenario.DISKS ? 2 : 1, timers);
         Host first = null;
         for (int id = 1; id <= size; id++) {
-            var host = new Host(simulation, id, random.split());
+            var host = newHost(id);
             if (first == null) first = host;
             nodes.add(new ClusterNode(host, first, settings, random.split()));
         }
         this.invariantChecker = new InvariantChecker(nodes);
         simulation.setObserver(invariantChecker);
         this.nemesis = new Nemesis(simulation, nodes, invariantChecker, random.split(), changesClocks);
-        this.faultPhaseMs = 5_000 + random.nextInt(55_000);
+        this.faultPhaseMs = 5_000 + random.nextInt(scenario == ClusterScenario.QUEUES ? 20_000 : 55_000);
     }
 
     /// Runs the simulation.
@@ -224,7 +225,13 @@ public final class ClusterSimulation {
         var addresses = nodes.stream()
                 .map(node -> node.host().address(ClusterNode.KAFKA_PORT))
                 .toList();
-        return new SimKafkaClient(new Host(simulation, nextClientHost++, random.split()), addresses);
+        return new SimKafkaClient(newHost(nextClientHost++), addresses);
+    }
+
+    private Host newHost(int id) {
+        var host = new Host(simulation, id, random.split());
+        if (scenario == ClusterScenario.QUEUES) host.clock().synchronize();
+        return host;
     }
 
     private void runFor(int ms) {

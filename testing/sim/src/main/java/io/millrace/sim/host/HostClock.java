@@ -14,6 +14,9 @@ public final class HostClock implements Clock {
     private final long driftPpm;
     private long wallOffsetMs;
 
+    /// Makes up for the drift until [#synchronize].
+    private long correctionMs;
+
     /// @param offsetNs how far its monotonic clock is ahead of simulated time
     /// @param driftPpm its drift in parts per million; positive if it runs fast
     HostClock(EventQueue eventQueue, long offsetNs, long driftPpm) {
@@ -30,12 +33,17 @@ public final class HostClock implements Clock {
 
     @Override
     public long wallMs() {
-        return START_WALL_MS + TimeUnit.NANOSECONDS.toMillis(monotonicNs() - offsetNs) + wallOffsetMs;
+        return START_WALL_MS + TimeUnit.NANOSECONDS.toMillis(monotonicNs() - offsetNs) + correctionMs + wallOffsetMs;
     }
 
     /// Converts an interval of this clock to simulated time.
     long toSimulatedNs(long ns) {
         return ns - ns / PARTS_PER_MILLION * driftPpm;
+    }
+
+    /// Corrects what the wall clock has drifted so far, as NTP would.
+    public void synchronize() {
+        correctionMs = -TimeUnit.NANOSECONDS.toMillis(eventQueue.nowNs() / PARTS_PER_MILLION * driftPpm);
     }
 
     /// Sets the wall clock to `offsetMs` ahead of the correct time.

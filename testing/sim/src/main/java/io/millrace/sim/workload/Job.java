@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.checker.RecordId;
 import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.TimeToLive;
 import io.millrace.sim.InvariantViolation;
 import java.util.ArrayList;
 import java.util.SplittableRandom;
@@ -49,7 +50,9 @@ final class Job {
         this.isInView = random.nextBoolean();
         this.delayMs = spec.hasDelays() && random.nextInt(3) == 0 ? 1 + random.nextInt(MAX_DELAY_MS) : 0;
         this.ownTtlMs = random.nextInt(8) == 0 ? 1 + random.nextInt(MAX_OWN_TTL_MS) : 0;
-        this.expiryMs = spec.ttlMs() < 0 ? NEVER : dueMs() + (ownTtlMs > 0 ? ownTtlMs : spec.ttlMs());
+        int ttlMs = ownTtlMs > 0 ? ownTtlMs : spec.ttlMs();
+        // brokers trust timestamps that are nearly right
+        this.expiryMs = spec.ttlMs() < 0 ? NEVER : dueMs() + ttlMs - Math.max(TimeToLive.MIN_TOLERANCE_MS, ttlMs / 100);
     }
 
     /// The record with the key and headers of the job.
