@@ -116,6 +116,15 @@ tests:
       - {eval_time: 18m, expr: &alert 'count(ALERTS{alertname="MillraceGroupFallsBehind",alertstate="firing"})'}
       - {eval_time: 21m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceQueueHeldUp
+    interval: 1m
+    input_series:
+      - series: 'millrace_share_stalled{job="millrace",instance="n1",group="g",topic="t",partition="0",reason="locks"}'
+        values: '_x10 1x9'
+    promql_expr_test:
+      - {eval_time: 11m, expr: &alert 'count(ALERTS{alertname="MillraceQueueHeldUp",alertstate="firing"})'}
+      - {eval_time: 13m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceGroupStands
     interval: 1m
     input_series:

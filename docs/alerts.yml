@@ -101,6 +101,14 @@ groups:
           summary: "group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
           action: "`millrace group describe {{ $labels.group }}` shows the members and their partitions."
 
+      - alert: MillraceQueueHeldUp
+        expr: max by (group, topic, reason) (millrace_share_stalled) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "share group {{ $labels.group }} is held up on {{ $labels.topic }}: {{ $labels.reason }}"
+          action: "`millrace group describe {{ $labels.group }}` says why, and what to do."
+
       - alert: MillraceGroupStands
         expr: |
           sum by (group, topic) (millrace_group_lag_records) > 0

@@ -53,7 +53,8 @@ public final class GroupSettings {
     public static final ConfigKey<String> SHARE_OFFSET_RESET = ConfigKey.ofString("share.auto.offset.reset", "latest")
             .allow(GroupSettings::isOffsetReset, "latest, earliest or by_duration:PnDTnHnMn.nS")
             .doc("Where a share group begins in a partition that it has not consumed before: with new records,"
-                    + " with the first record, or with the records of this duration.");
+                    + " with the first record, or with the records of this duration. If retention.consumers of the topic"
+                    + " names the group, it begins with the first record.");
 
     public static final ConfigKey<String> SHARE_ISOLATION = ConfigKey.oneOf(
                     "share.isolation.level", "read_uncommitted", "read_committed", "read_uncommitted")
@@ -73,7 +74,7 @@ public final class GroupSettings {
 
     public static final ConfigKey<Integer> SHARE_MAX_LOCKS = ConfigKey.ofInt("share.partition.max.record.locks", 2_000)
             .allow(v -> v >= 100, "100 or more")
-            .doc("How many records of a partition may be delivered to a share group and not be finished."
+            .doc("How many records of a partition the members of a share group may have at a time."
                     + " The default is group.share.partition.max.record.locks of the server.")
             .derived(SERVER_VALUE);
 
@@ -81,12 +82,11 @@ public final class GroupSettings {
             .doc("Whether members of a share group may extend the time for which they have a record.");
 
     public static final ConfigKey<String> SHARE_ORDER = ConfigKey.oneOf("share.order", "none", "none", "key")
-            .doc("With key, the records of one key go to one member of a share group at a time, in their order."
+            .doc("With key, a share group gets one record of a key at a time, in their order."
                     + " Records of different keys are processed in parallel.");
 
     public static final ConfigKey<Boolean> SHARE_PRIORITY = ConfigKey.ofBoolean("share.priority", false)
-            .doc("Whether a share group gets records with a higher number in the header priority first, among"
-                    + " the records that share.partition.max.record.locks allows to deliver.");
+            .doc("Whether a share group gets records with a higher number in the header priority first.");
 
     public static final ConfigKey<Duration> SHARE_BACKOFF = ConfigKey.ofMillis("share.retry.backoff.ms", Duration.ZERO)
             .allow(v -> v.toMillis() >= 0, "0 or more milliseconds")

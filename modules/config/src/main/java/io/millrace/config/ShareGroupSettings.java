@@ -47,7 +47,8 @@ public final class ShareGroupSettings {
 
     public static final ConfigKey<Integer> MAX_LOCKS = ConfigKey.ofInt("group.share.partition.max.record.locks", 4_000)
             .allow(v -> 100 <= v && v <= 10_000, "between 100 and 10000")
-            .doc("How many records of a partition may be delivered to a share group and not be finished.")
+            .doc("How many records of a partition the members of a share group may have at a time. Unless it"
+                    + " is set, a member without records may exceed it.")
             .differsFromKafka("a client waits for its acknowledgements before it fetches more, so quick members are"
                     + " quicker with many records at a time");
 

@@ -29,6 +29,13 @@ class CopiedRecordsTest extends DelayNodeTest {
     }
 
     @Test
+    void aDurationDoesNotDependOnTheClockOfTheProducer() {
+        var record = record("a=1", "deliver-after", "300ms");
+        append(0, new LogRecord(-1, fixture.clock.wallMs() + 60_000, record.key(), record.value(), record.headers()));
+        assertEquals(List.of(), visible());
+    }
+
+    @Test
     void theDefaultDelayDoesNotApplyToATimeThatHasPassed() {
         configure("delivery.delay.ms", "60000");
         append(0, copy("a=1", -5_000, -5_000), copy("b=2", -9_000, -9_000));

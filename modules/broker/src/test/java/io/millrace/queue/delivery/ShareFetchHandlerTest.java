@@ -10,36 +10,21 @@ import static io.millrace.queue.delivery.ShareMember.code;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.RecordedMetrics;
 import io.millrace.broker.TestConnection;
 import io.millrace.broker.TestFrame;
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.DeliveryState;
-import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.model.OffsetRange;
-import io.millrace.model.Promise;
-import io.millrace.model.record.BatchBuilder;
-import io.millrace.model.record.LogRecord;
 import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
 import io.millrace.queue.sharestate.ShareStateStore.Change;
-import io.millrace.replica.AppendResult;
-import io.millrace.request.ColdReads;
-import io.millrace.request.FileTaskRunner;
-import io.millrace.request.SessionLimits;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
@@ -47,96 +32,10 @@ import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchRequestData.ForgottenTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/// Members `a` and `b` of a share group that begins with the first record, on a node with two event loops.
-/// Partition 0 belongs to the first loop, and so does the connection of `a`.
-class ShareFetchHandlerTest {
-
-    private static final SharePartition FIRST = new SharePartition("app", BrokerFixture.ORDERS, 0);
-
-    @TempDir
-    Path dir;
-
-    private final InMemoryShareStates states = new InMemoryShareStates();
-    private final List<DeadRecords> deadLetters = new ArrayList<>();
-    private final RecordedMetrics metrics = new RecordedMetrics();
-
-    /// Runs once, before the next record is read from the disk.
-    private Runnable beforeRead = () -> {};
-
-    /// The dead-letter topic fails once at this offset; never if it is negative.
-    private long failureAt = -1;
-
-    @SuppressWarnings("NullAway.Init")
-    private BrokerFixture fixture;
-
-    @SuppressWarnings("NullAway.Init")
-    private ShareRequests requests;
-
-    @SuppressWarnings("NullAway.Init")
-    private ShareMember a;
-
-    @SuppressWarnings("NullAway.Init")
-    private ShareMember b;
-
-    @BeforeEach
-    void begin() throws IOException {
-        fixture = new BrokerFixture(dir, 2);
-        fixture.createOrders(4);
-        set("share.auto.offset.reset", "earliest");
-        start();
-    }
-
-    private void set(String name, String value) {
-        fixture.applyRecords(new ConfigSet(ConfigResource.group("app"), name, value));
-    }
-
-    /// Begins with the stored state, as another leader would.
-    private void start() {
-        var context = new DeliveryContext(
-                states,
-                (_, _, dead, onProgress) -> {
-                    deadLetters.addAll(dead);
-                    if (failureAt < 0) return Promise.completed(Errors.NONE);
-                    onProgress.accept(failureAt);
-                    failureAt = -1;
-                    return Promise.completed(Errors.REQUEST_TIMED_OUT);
-                },
-                new ColdReads(new FileTaskRunner(this::read)),
-                fixture.shardContext.codecs().reader(),
-                TestRequests.configs(Map.of()),
-                fixture.clock);
-        requests = new ShareRequests(
-                new ShareDeliveries(
-                        fixture.shards, context, new DeliveryMetrics(metrics), new LookaheadMemory(1 << 20)),
-                new SessionLimits(4, 100));
-        a = new ShareMember(fixture, requests, "a", 0);
-        b = new ShareMember(fixture, requests, "b", 1);
-    }
-
-    private void read(Runnable work) {
-        fixture.shardContext.logDirectories().runOnFileThread(() -> {
-            var first = beforeRead;
-            beforeRead = () -> {};
-            first.run();
-            work.run();
-        });
-    }
-
-    @AfterEach
-    void end() {
-        fixture.close();
-    }
-
-    /// Appends batches of one record to partition 0.
-    private void append(int count) {
-        for (int i = 0; i < count; i++) fixture.append(0, 10);
-    }
-
+/// Sessions, acknowledgements and the stored state.
+class ShareFetchHandlerTest extends DeliveryNodeTest {
     @Test
     void membersGetDifferentRecords() {
         append(10);
@@ -562,23 +461,6 @@ class ShareFetchHandlerTest {
         fixture.append(1, 10);
         assertEquals(List.of("1: 0-0 x1"), acquired(waiting));
         assertEquals(Errors.NONE.code(), code(a.acknowledge(0, 0, ACCEPT)), "it still had the record");
-    }
-
-    /// Appends a batch with one record for each letter of `keys` to partition 0.
-    private void append(String keys, String header, String value) {
-        var batch = new BatchBuilder();
-        for (int i = 0; i < keys.length(); i++) {
-            var headers = List.of(new LogRecord.Header(header, bytes(value)));
-            var body = ByteBuffer.allocate(10);
-            batch.add(new LogRecord(-1, fixture.clock.wallMs(), bytes(keys.substring(i, i + 1)), body, headers));
-        }
-        var appended = fixture.orders(0).append(batch.build(), (short) 1, () -> {});
-        fixture.runLoops();
-        assertInstanceOf(AppendResult.Appended.class, appended.value());
-    }
-
-    private static ByteBuffer bytes(String text) {
-        return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test

@@ -6,6 +6,8 @@ import io.millrace.broker.TestFrame;
 import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.disk.FileSlice;
 import io.millrace.model.Promise;
+import io.millrace.wire.LeaseField;
+import io.millrace.wire.LeaseField.Lease;
 import io.millrace.wire.ZeroCopyRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.Nullable;
 
 /// A member of share group `app` that fetches from partitions of a topic, over a connection of its own.
 final class ShareMember {
@@ -33,6 +36,7 @@ final class ShareMember {
     private final Uuid topic;
     private final TestConnection connection;
     private int epoch;
+    private @Nullable Lease lease;
 
     /// Of topic `orders`.
     ///
@@ -47,6 +51,12 @@ final class ShareMember {
         this.id = id;
         this.topic = topic;
         this.connection = new TestConnection(fixture.loops.get(loop));
+    }
+
+    /// Its requests have no session from now on.
+    ShareMember withLease(Lease newLease) {
+        lease = newLease;
+        return this;
     }
 
     /// A request for up to 500 records that waits for 500 ms. The first one adds these partitions to the
@@ -81,6 +91,7 @@ final class ShareMember {
     }
 
     Promise<ShareFetchResponseData> send(ShareFetchRequestData request) {
+        if (lease != null) LeaseField.write(lease, request);
         var context =
                 fixture.requestContext(ApiKeys.SHARE_FETCH, VERSION, connection, new TestFrame(ByteBuffer.allocate(0)));
         var response = new ShareFetchHandler(requests, 1 << 20).handle(context, request);
@@ -142,6 +153,7 @@ final class ShareMember {
     }
 
     Promise<ShareAcknowledgeResponseData> send(ShareAcknowledgeRequestData request) {
+        if (lease != null) LeaseField.write(lease, request);
         var context = fixture.requestContext(
                 ApiKeys.SHARE_ACKNOWLEDGE, VERSION, connection, new TestFrame(ByteBuffer.allocate(0)));
         var response = new ShareAcknowledgeHandler(requests).handle(context, request);

@@ -66,6 +66,8 @@ class ConsumerRetentionTest {
     /// How far the share groups are.
     private long shareStart;
 
+    private boolean hasSkipped;
+
     @BeforeEach
     void begin() throws IOException {
         fixture = new BrokerFixture(dir, 2);
@@ -103,7 +105,8 @@ class ConsumerRetentionTest {
         public Promise<Map<SharePartition, SummaryResult>> summaries(
                 Shard caller, Collection<SharePartition> partitions) {
             var results = new HashMap<SharePartition, SummaryResult>();
-            for (var partition : partitions) results.put(partition, new SummaryResult.Found(shareStart, 0, 0));
+            for (var partition : partitions)
+                results.put(partition, new SummaryResult.Found(shareStart, 0, 0, hasSkipped, 0));
             return Promise.completed(results);
         }
 
@@ -232,6 +235,9 @@ class ConsumerRetentionTest {
         assertEquals(new Done(), added.value());
         assertEquals(0, start());
         shareStart = 2;
+        hasSkipped = true;
+        assertEquals(0, start(), "skipping is not consuming");
+        hasSkipped = false;
         assertEquals(2, start());
     }
 

@@ -43,7 +43,8 @@ final class ClusterUpgrade extends AdminCommand {
             "records can be delayed: consumers get them after a time, or at a time",
             "a new partition with one copy gets another node if its node fails before the first record",
             "share groups can consume views",
-            "every node can take part in the recovery of a lost quorum; rights for copies follow their sources");
+            "every node can take part in the recovery of a lost quorum; rights for copies follow their sources",
+            "queues work over HTTP, look at their whole backlog, and get their own dead letters back");
 
     /// What the nodes support if they run the release of this command.
     static final int HIGHEST_LEVEL = CHANGES.size() + 1;

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.coordinator.sharestate.DeliveryState;
+import io.millrace.coordinator.sharestate.OffsetSet;
+import io.millrace.coordinator.sharestate.Pause;
+import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareRecord;
 import io.millrace.coordinator.sharestate.ShareRecord.Deleted;
@@ -19,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Message;
 import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.coordinator.share.generated.ShareSnapshotKey;
@@ -65,6 +69,23 @@ class ShareRecordCodecTest {
         value.setDeliveryCompleteCount(8);
         assertWritten(MessageUtil.toCoordinatorTypePrefixedByteBuffer(key), value(value), SNAPSHOT);
         assertWritten(MessageUtil.toCoordinatorTypePrefixedByteBuffer(key), null, new Deleted(PARTITION));
+    }
+
+    /// Kafka's reader skips the tagged fields.
+    @Test
+    void pausesAndFinishedRecordsAreTaggedFields() {
+        var paused = List.of(new StateBatch(new OffsetRange(10, 20), DeliveryState.AVAILABLE, 1, new Pause(7, 3)));
+        var progress = new Progress(OffsetSet.EMPTY.with(12, 14), 10);
+        var snapshot = new Snapshot(PARTITION, 1, new ShareState(2, 3, 10, 2, paused, progress), 400, 500);
+
+        for (var record : List.of(new Update(PARTITION, 1, 3, 10, 2, paused, progress), snapshot)) {
+            var written = ShareRecordCodec.encode(record, 0);
+            assertEquals(Optional.of(record), ShareRecordCodec.decode(written.key(), written.value()));
+        }
+        var value = Objects.requireNonNull(ShareRecordCodec.encode(snapshot, 0).value());
+        var kafka = new ShareSnapshotValue(new ByteBufferAccessor(value.position(Short.BYTES)), (short) 0);
+        assertEquals(2, kafka.deliveryCompleteCount());
+        assertEquals(19, kafka.stateBatches().getFirst().lastOffset());
     }
 
     @Test
