@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param inFlight are held by members
 /// @param retrying wait for the end of their backoff
 /// @param failed   wait to be written to the dead-letter topic
-/// @param oldestMs the timestamp of the first unfinished record; [#NO_TIME] if there is none, or it is not known
+/// @param oldestMs when the first unfinished record has arrived, as far as it says; [#NO_TIME] if there is none, or it is not known
 /// @param stall    null if nothing holds the group up
 public record DeliveryCounts(
         long ready,

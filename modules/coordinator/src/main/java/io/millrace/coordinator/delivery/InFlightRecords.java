@@ -77,7 +77,7 @@ public final class InFlightRecords {
         for (var batch : stored.batches()) {
             long first = Math.max(runs.start(), batch.offsets().first());
             var status = DeliveryStatus.of(batch, now);
-            if (batch.state().isFinal() || first >= batch.offsets().end() || status.equals(DeliveryStatus.NEW))
+            if (batch.state().isFinal() || first >= batch.offsets().end() || status.equals(Ready.NEW))
                 continue;
             runs.set(first, batch.offsets().end(), status, false);
             noteTime(status);

@@ -38,7 +38,7 @@ public final class OrderedRecords {
             if (record.offset() > next) records.skip(next, record.offset());
             next = record.offset() + 1;
             var status =
-                    record.offset() >= records.endOffset() ? DeliveryStatus.NEW : records.statusOf(record.offset());
+                    record.offset() >= records.endOffset() ? DeliveryStatus.Ready.NEW : records.statusOf(record.offset());
             records.extendTo(next);
             if (status != null && !(status instanceof DeliveryStatus.Dead))
                 index.add(relevant(record), status instanceof DeliveryStatus.Ready);

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The states of the records from [#start] on, in two layers. Finished records are in an [OffsetSet], so it does not
-/// matter how scattered they are. The others are in [RecordRun]s, unless they are [new][DeliveryStatus#NEW].
+/// matter how scattered they are. The others are in [RecordRun]s, unless they are [new][Ready#NEW].
 ///
 /// What holds after every method: the record at [#start] is not finished. Runs do not overlap, and have at least one
 /// record each. Neighbours with only finished records between them have different states, unless a member has them.
@@ -100,7 +100,7 @@ final class RecordRuns {
     RecordRun find(long first, long end, Predicate<DeliveryStatus> isWanted) {
         for (long offset = nextUnfinished(first); offset < end; ) {
             var run = runAt(offset);
-            var status = run == null ? DeliveryStatus.NEW : run.status();
+            var status = run == null ? Ready.NEW : run.status();
             long statusEnd = run == null ? Objects.requireNonNullElse(runs.higherKey(offset), end) : run.end();
             if (isWanted.test(status)) {
                 long foundEnd = Math.min(Math.min(end, statusEnd), finished.nextPresent(offset));

@@ -7,7 +7,7 @@
 /// - **Not responsible for** reading the log, storing the state, sessions and requests.
 /// - **Used by** `queue.delivery`, on the event loop of the partition's leader.
 ///
-/// Read [InFlightRecords] first, then [Acquisition].
+/// Read [InFlightRecords] first, then [Acquisition]. [OrderedRecords] selects by key, priority and time to live.
 @NullMarked
 package io.millrace.coordinator.delivery;
 

@@ -31,7 +31,7 @@ final class TraitsReader {
     sealed interface Result {}
 
     /// @param end         one past the last offset that was looked at
-    /// @param firstTimeMs the timestamp of the first record; [DeliveryCounts#NO_TIME] if there is none
+    /// @param firstTimeMs when the first record has arrived; [DeliveryCounts#NO_TIME] if there is none
     record Found(List<RecordTraits> records, long end, long firstTimeMs) implements Result {}
 
     /// @param result what a member gets instead
@@ -121,7 +121,7 @@ final class TraitsReader {
 
         private void add(LogRecord record) {
             if (record.offset() < end || isFull()) return;
-            if (records.isEmpty()) firstTimeMs = record.timestampMs();
+            if (records.isEmpty()) firstTimeMs = TimeToLive.arrivalMs(record);
             records.add(new RecordTraits(
                     record.offset(),
                     DeliveryHeaders.keyHash(record.key()),

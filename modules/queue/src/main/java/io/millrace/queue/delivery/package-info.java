@@ -7,6 +7,9 @@
 /// event loop. A group may consume a view: then [VisibleRecords] selects what it gets of the partition. A request runs
 /// on the loop of its connection, and goes to the loops of its partitions
 /// ([WaitingShareFetch], [ShareAcknowledgements]).
+///
+/// [Lookahead] reads the backlog for keys and priorities. [BacklogCount] and [StallMonitor] tell operators what waits,
+/// and why.
 @NullMarked
 package io.millrace.queue.delivery;
 

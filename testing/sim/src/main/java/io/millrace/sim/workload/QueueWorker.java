@@ -115,9 +115,9 @@ final class QueueWorker {
     }
 
     /// The deliveries by partition and offset; empty where there is no record.
-    private Map<Integer, TreeMap<Long, Optional<JobDelivery>>> deliveries(
+    private Map<Integer, Map<Long, Optional<JobDelivery>>> deliveries(
             ShareFetchResponseData response, long requestMs) {
-        var all = new TreeMap<Integer, TreeMap<Long, Optional<JobDelivery>>>();
+        var all = new TreeMap<Integer, Map<Long, Optional<JobDelivery>>>();
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {
                 if (isFailed(Optional.of(partition.errorCode()))
@@ -139,7 +139,7 @@ final class QueueWorker {
         return all;
     }
 
-    private void process(Map<Integer, TreeMap<Long, Optional<JobDelivery>>> got) {
+    private void process(Map<Integer, Map<Long, Optional<JobDelivery>>> got) {
         boolean isHealed = client.simulation().isHealed();
         boolean mayFail = got.values().stream()
                 .flatMap(each -> each.values().stream())
@@ -170,7 +170,7 @@ final class QueueWorker {
         return type;
     }
 
-    private void acknowledge(Map<Integer, TreeMap<Long, Optional<JobDelivery>>> got) {
+    private void acknowledge(Map<Integer, Map<Long, Optional<JobDelivery>>> got) {
         var topic = new ShareAcknowledgeRequestData.AcknowledgeTopic().setTopicId(group.topicId());
         got.forEach((index, deliveries) -> {
             var partition = new ShareAcknowledgeRequestData.AcknowledgePartition().setPartitionIndex(index);
@@ -199,7 +199,7 @@ final class QueueWorker {
                     for (var partition :
                             result.orElseThrow().responses().iterator().next().partitions())
                         onAcknowledged(
-                                got.getOrDefault(partition.partitionIndex(), new TreeMap<>())
+                                got.getOrDefault(partition.partitionIndex(), Map.of())
                                         .values(),
                                 partition.errorCode());
                     work();

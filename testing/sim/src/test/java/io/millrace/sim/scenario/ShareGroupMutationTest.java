@@ -19,15 +19,15 @@ class ShareGroupMutationTest {
                 new Mutation(
                         "deliver records that another member has",
                         "S1",
-                        "coordinator.delivery.DeliveryStatus",
-                        "isAvailableAt",
-                        new ReturnValue(true),
+                        "coordinator.delivery.RecordRuns",
+                        "set",
+                        new EmptyBody(),
                         1),
                 new Mutation(
                         "accept acknowledgements of records that another member has",
                         "S1",
                         "coordinator.delivery.InFlightRecords",
-                        "hasAll",
+                        "mayAcknowledge",
                         new ReturnValue(true),
                         6),
                 new Mutation(
@@ -35,7 +35,7 @@ class ShareGroupMutationTest {
                         "S2 S3",
                         "coordinator.delivery.RecordRuns",
                         "start",
-                        new CallInstead("end"),
+                        new CallInstead("firstNew"),
                         1),
                 new Mutation(
                         "deliver a record without limit",
@@ -47,15 +47,15 @@ class ShareGroupMutationTest {
                 new Mutation(
                         "store the start offset, but not the records after it",
                         "S1 S3",
-                        "coordinator.delivery.InFlightRecords",
-                        "takeChanges",
-                        new RemoveCall("add"),
+                        "coordinator.delivery.UnstoredChanges",
+                        "onFinished",
+                        new RemoveCall("with"),
                         1),
                 new Mutation(
                         "never take records back from members",
                         "S1 L4",
                         "coordinator.delivery.InFlightRecords",
-                        "releaseIf",
+                        "release",
                         new EmptyBody(),
                         6),
                 new Mutation(

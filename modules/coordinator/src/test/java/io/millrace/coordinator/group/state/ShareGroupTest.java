@@ -66,11 +66,6 @@ class ShareGroupTest {
         return new ShareGroupHeartbeat(token, group, memberId, epoch, CLIENT, null, topics);
     }
 
-    private static int read(TestShareConsumer... members) {
-        int count = 0;
-        for (var member : members) count += member.assigned.count();
-        return count;
-    }
 
     @Test
     void membersGetTheirNewPartitionsAtOnce() {

@@ -1,0 +1,21 @@
+package io.millrace.sim.scenario;
+
+
+/// Mutations that the simulation must detect while naive workers process a queue.
+@Tag("nightly")
+class QueueMutationTest {
+    static List<Mutation> mutations() {
+        return List.of(
+                new Mutation("deliver all records of a key at once", "Q2", "queue.delivery.DeliveryHeaders", "keyHash", new EmptyBody(), 1),
+                new Mutation("ignore priorities", "Q5", "queue.delivery.DeliveryHeaders", "priority", new EmptyBody(), 1),
+                new Mutation("never wake a fetch that waits", "Q1 Q3", "queue.delivery.WaitingFetches", "notifyFirst", new EmptyBody(), 1),
+                new Mutation("retry without a pause", "Q4", "coordinator.delivery.RetryBackoff", "pauseMs", new EmptyBody(), 1),
+                new Mutation("begin with new records", "Q3", "queue.delivery.DeliverySettings", "beginsWithFirstRecord", new EmptyBody(), 1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutations")
+    void theSimulationDetects(Mutation mutation) throws ReflectiveOperationException {
+        MutationCheck.assertDetected(Scenario.QUEUES, mutation);
+    }
+}
