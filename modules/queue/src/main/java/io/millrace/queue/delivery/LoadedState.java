@@ -23,7 +23,7 @@ record LoadedState(
         var ordered = lookahead.ordered();
         if (ordered != null)
             return ordered.hasAvailable(limits, nowMs)
-                    || (ordered.readyCount() == 0 && lookahead.isBehind(Long.MAX_VALUE, 1));
+                    || (ordered.readyCount() == 0 && source.hasRecordsFrom(lookahead.end()) && lookahead.mayContinue());
         long next = records.nextOffset(limits, nowMs);
         return next != InFlightRecords.NONE && source.hasRecordsFrom(next);
     }

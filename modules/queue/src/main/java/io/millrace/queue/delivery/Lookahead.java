@@ -88,8 +88,7 @@ final class Lookahead {
         var known = ordered();
         return known != null
                 && (order.byPriority() || known.readyCount() < wanted)
-                && end() < target
-                && source.hasRecordsFrom(end())
+                && end() < Math.min(target, source.endOffset())
                 && mayContinue();
     }
 

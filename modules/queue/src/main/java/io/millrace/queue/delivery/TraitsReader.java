@@ -7,6 +7,7 @@ import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.model.record.TimeToLive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,125 @@
+package io.millrace.queue.delivery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.millrace.broker.BrokerFixture;
+import io.millrace.coordinator.delivery.AcknowledgeType;
+import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.metadata.image.MetadataRecord.ViewCreated;
+import io.millrace.metadata.image.TopicView;
+import io.millrace.model.DeliveryStall;
+import io.millrace.model.Promise;
+import io.millrace.model.filter.HeaderFilter;
+import io.millrace.model.record.AddressedRecords;
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
+import io.millrace.replica.TransactionEnd;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What a share group gets of the batches that redrives write, in the order of the offsets and by key.
+@ParameterizedClass
+@ValueSource(strings = {"none", "key"})
+class RedrivenDeliveryTest extends DeliveryNodeTest {
+    private final String order;
+    private long producerId;
+
+    RedrivenDeliveryTest(String order) {
+        this.order = order;
+    }
+
+    @BeforeEach
+    void setOrder() {
+        set("share.order", order);
+    }
+
+    private LogRecord job(String value, String region) {
+        var headers = List.of(new LogRecord.Header("region", bytes(region)));
+        return new LogRecord(-1, fixture.clock.wallMs(), bytes(value), bytes(value), headers);
+    }
+
+    private void begin(boolean isAddressed, LogRecord... records) {
+        var batch = new BatchBuilder().producer(++producerId, (short) 0, 0).redriven(isAddressed);
+        for (var record : records) batch.add(record);
+        appendUnchecked(batch.build());
+    }
+
+    private void end(boolean isCommit) {
+        var _ = fixture.orders(0).endTransaction(new TransactionEnd(producerId, (short) 0, 0, isCommit, 1), 1_000);
+        fixture.runAll();
+    }
+
+    /// The values in a response that is in memory, with their offsets.
+    private static List<String> values(Promise<ShareFetchResponseData> response) {
+        var partition =
+                response.value().responses().iterator().next().partitions().getFirst();
+        var values = new ArrayList<String>();
+        for (var record :
+                assertInstanceOf(MemoryRecords.class, partition.records()).records())
+            values.add(record.offset() + " " + UTF_8.decode(record.value()));
+        return values;
+    }
+
+    @Test
+    void aGroupGetsOnlyTheRecordsThatAreAddressedToIt() {
+        append(1);
+        begin(
+                true,
+                AddressedRecords.wrap(job("a", ""), "app"),
+                AddressedRecords.wrap(job("b", ""), "other"),
+                AddressedRecords.wrap(job("c", ""), "app"));
+        end(true);
+        append(1);
+
+        assertEquals(List.of("0: 0-0 x1"), a.fetch(0));
+        a.acknowledge(0, 0, AcknowledgeType.ACCEPT);
+        assertEquals(List.of("1 a", "3 c"), values(a.send(a.request())));
+        assertEquals(List.of("0: 5-5 x1"), a.fetch());
+        a.acknowledge(3, 3, AcknowledgeType.RELEASE);
+        assertEquals(List.of("3 c"), values(a.send(a.request())));
+    }
+
+    /// The group reads uncommitted records otherwise.
+    @Test
+    void theRecordsOfARedriveAreDeliveredOnlyIfItIsCommitted() {
+        begin(false, job("failed", ""));
+        var waiting = a.send(a.request(0).setMaxWaitMs(60_000));
+        passSeconds(7);
+        assertEquals(DeliveryStall.OPEN_TRANSACTION, counts().stall());
+        end(false);
+        begin(false, job("again", ""));
+        assertFalse(waiting.isDone());
+
+        end(true);
+        fixture.advanceTime(100);
+        assertEquals(List.of("2 again"), values(waiting));
+    }
+
+    @Test
+    void aViewAppliesItsFilter() {
+        var eu = new Uuid(5, 5);
+        var filter = assertInstanceOf(HeaderFilter.Result.Valid.class, HeaderFilter.parse("region = 'EU'"))
+                .filter();
+        fixture.applyRecords(new ViewCreated(new TopicView("orders.eu", eu, BrokerFixture.ORDERS, filter)));
+        append("x", "region", "US");
+        begin(true, AddressedRecords.wrap(job("a", "US"), "app"), AddressedRecords.wrap(job("b", "EU"), "app"));
+        end(true);
+        append("x", "region", "US");
+        var member = new ShareMember(fixture, requests, "c", 0, eu);
+
+        assertEquals(List.of("2 b"), values(member.send(member.request(0))));
+        member.acknowledge(2, 2, AcknowledgeType.ACCEPT);
+        member.fetch();
+        assertEquals(5, states.stateOf(new SharePartition("app", eu, 0)).startOffset());
+    }
+}
