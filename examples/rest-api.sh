@@ -60,6 +60,12 @@ for attempt in 1 2; do
 done
 
 echo
+echo '# Count, list and delete the messages that wait for their time'
+request GET "topics/$topic/delayed"
+request GET "topics/$topic/delayed/messages?max=10"
+request DELETE "topics/$topic/delayed"
+
+echo
 echo '# Read messages: all, those that match, and as a stream that ends after a second'
 request GET "topics/$topic/messages?partition=0&offset=earliest&max=10"
 request GET "topics/$topic/search?key=order-1"

@@ -58,7 +58,7 @@ final class LeaseFetch {
                 .entrySet()) {
             if (messages.count() >= options.max() || messages.batchBytes() >= maxBytes) break;
             if (member.isPaused(leader.getKey())) temporaryError = Errors.THROTTLING_QUOTA_EXCEEDED;
-            else fetch(leader.getKey(), leader.getValue(), (int) (maxBytes - messages.batchBytes()), messages);
+            else fetch(leader.getKey(), leader.getValue(), maxBytes, messages);
         }
         if (refusal != null && messages.count() == 0) throw refusal;
     }
@@ -67,8 +67,7 @@ final class LeaseFetch {
             throws InterruptedException {
         ShareFetchResponseData response;
         try {
-            int max = options.max() - messages.count();
-            response = requests.fetch(leader, partitions, messages.lease(), options.lockMs(), max, maxBytes);
+            response = requests.fetch(leader, partitions, options, maxBytes, messages);
         } catch (UnansweredException _) {
             temporaryError = Errors.REQUEST_TIMED_OUT; // the other leaders may answer
             return;

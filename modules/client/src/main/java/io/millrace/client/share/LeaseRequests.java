@@ -38,17 +38,24 @@ record LeaseRequests(KafkaSession kafka, String group) {
     /// Long, because a fetch that is given up may still lock records. The wait for a stopped node ends earlier.
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /// Locks records that are available now.
+    /// The same while the locks at other leaders are running out.
+    private static final Duration FURTHER_FETCH_TIMEOUT = Duration.ofSeconds(5);
+
+    /// Locks records that are available now, in addition to those that `held` has. Does not add them.
     ///
     /// @param partitions in the order in which they should be read
-    ShareFetchResponseData fetch(int node, List<PartitionId> partitions, Uuid lease, int lockMs, int max, int maxBytes)
+    /// @param maxBytes   of all batches of `held`
+    ShareFetchResponseData fetch(
+            int node, List<PartitionId> partitions, ReceiveOptions options, int maxBytes, LeasedMessages held)
             throws UnansweredException, InterruptedException {
-        var request = fetchRequest(partitions, lease)
+        int max = options.max() - held.count();
+        var request = fetchRequest(partitions, held.lease())
                 .setMaxRecords(max)
                 .setBatchSize(max)
-                .setMaxBytes(maxBytes);
-        LeaseField.write(new LeaseField.Lease(lockMs, LeaseField.OF_GROUP, false), request);
-        return kafka.send(node, ApiKeys.SHARE_FETCH, VERSION, request, ShareFetchResponseData.class, TIMEOUT);
+                .setMaxBytes((int) (maxBytes - held.batchBytes()));
+        LeaseField.write(new LeaseField.Lease(options.lockMs(), LeaseField.OF_GROUP, false), request);
+        var timeout = held.count() == 0 ? TIMEOUT : FURTHER_FETCH_TIMEOUT;
+        return kafka.send(node, ApiKeys.SHARE_FETCH, VERSION, request, ShareFetchResponseData.class, timeout);
     }
 
     /// Waits until one of the partitions may have records, and locks none.

@@ -117,7 +117,7 @@ final class Receive {
     /// @throws ClientException when a topic does not exist, or the member has ended
     private List<Topic> assignedTopics() throws IOException, InterruptedException {
         var topics = ShareClient.requireTopics(requests.kafka(), options.topics());
-        entry.member().awaitAssignment(topics);
+        entry.member().awaitAssignment(requests.kafka(), topics);
         return topics;
     }
 

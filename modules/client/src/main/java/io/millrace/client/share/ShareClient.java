@@ -60,7 +60,7 @@ public final class ShareClient implements AutoCloseable {
         var requests = new LeaseRequests(kafka, options.group());
         try (var entry = members.open(kafka, options.group(), options.topics())) {
             if (topics.size() > 1) {
-                entry.member().awaitAssignment(topics);
+                entry.member().awaitAssignment(kafka, topics);
                 requireRights(requests, topics);
             }
             return new Receive(requests, options, entry, memory, waitPermits).run(watchWorker);

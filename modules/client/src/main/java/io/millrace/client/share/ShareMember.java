@@ -57,7 +57,7 @@ final class ShareMember {
     /// Until when the user has to pause because of a quota, by node.
     private final Map<Integer, Long> pausedUntilNs = new ConcurrentHashMap<>();
 
-    /// The last session that could fetch. Written by requests, read by the thread of the heartbeats.
+    /// That of a recent request. Written by requests, read by the thread of the heartbeats.
     private volatile KafkaSession kafka;
 
     /// This and the following are written under the lock, on which requests wait for a change.
@@ -181,9 +181,10 @@ final class ShareMember {
     /// Waits until the member has partitions of each topic. Asks the coordinator at once if some are missing.
     ///
     /// @throws ClientException when the member has ended, or gets no partitions
-    void awaitAssignment(List<Topic> topics) throws ClientException, InterruptedException {
+    void awaitAssignment(KafkaSession session, List<Topic> topics) throws ClientException, InterruptedException {
         for (var topic : topics) {
             if (end == null && hasAll(topic)) continue;
+            if (assignment.countOf(topic) == 0) kafka = session; // the login of the last session may have ended
             nextHeartbeat.wake();
             awaitAssignment(topic);
         }

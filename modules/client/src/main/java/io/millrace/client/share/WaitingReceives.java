@@ -16,11 +16,15 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The requests of one member that wait for messages. One thread for each leader sends probes for all of them, and
 /// calls the request that has waited longest. So waiting requests cost the leaders nothing, and a new message
 /// wakes few requests. Any thread may use this.
 final class WaitingReceives {
+
+    private static final Logger LOG = LoggerFactory.getLogger(WaitingReceives.class);
 
     /// A probe ends after this time, to follow new leaders and partitions.
     private static final Duration PROBE_TIME = Duration.ofMillis(500);
@@ -113,6 +117,15 @@ final class WaitingReceives {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.error(
+                    "the probes of share group {} at node {} failed",
+                    member.key().group(),
+                    leader,
+                    e);
+            synchronized (this) {
+                probed.remove(leader); // a request starts another thread
+            }
         }
     }
 

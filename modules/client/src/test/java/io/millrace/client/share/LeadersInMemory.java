@@ -1,6 +1,7 @@
 package io.millrace.client.share;
 
 import io.millrace.client.TestSession;
+import io.millrace.client.UnansweredException;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
@@ -61,6 +62,9 @@ final class LeadersInMemory extends TestSession {
 
     volatile int throttleMs;
 
+    /// The node that does not answer.
+    volatile int silentNode = -1;
+
     /// For each offset the lease that holds it, [#AVAILABLE] or [#FINISHED]; by partition.
     private final List<List<String>> states = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
 
@@ -102,7 +106,8 @@ final class LeadersInMemory extends TestSession {
     @Override
     public synchronized <R extends ApiMessage> R send(
             int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout)
-            throws InterruptedException {
+            throws UnansweredException, InterruptedException {
+        if (node == silentNode) throw new UnansweredException("no response");
         return response.cast(
                 switch (request) {
                     case FindCoordinatorRequestData _ ->

@@ -87,6 +87,14 @@ class ShareClientTest {
     }
 
     @Test
+    void aLeaderThatDoesNotAnswerKeepsNobodyFromTheOthers() throws Exception {
+        leaders.silentNode = 2;
+        leaders.append(0, 3);
+        for (int i = 0; i < 3; i++) assertEquals(1, receive(1, Duration.ZERO).size());
+        assertEquals(List.of(), receive(1, Duration.ZERO));
+    }
+
+    @Test
     void partitionsWithABacklogTakeTurns() throws Exception {
         for (int partition = 0; partition < 3; partition++) leaders.append(partition, 10);
         for (int i = 0; i < 6; i++) assertEquals(1, receive(1, Duration.ZERO).size());

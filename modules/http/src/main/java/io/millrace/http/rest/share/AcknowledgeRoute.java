@@ -83,14 +83,18 @@ public final class AcknowledgeRoute implements Route {
             throws IOException, InterruptedException {
         var problems = new HashMap<String, Problem>();
         var texts = new HashMap<Receipt, String>();
-        var invalid = Problem.invalid(
-                "this is no receipt of this group", "send a receipt unchanged, to the group that has returned it");
+
         for (var text : body.receipts())
             Receipt.decode(group, text)
-                    .ifPresentOrElse(receipt -> texts.put(receipt, text), () -> problems.put(text, invalid));
+                    .ifPresentOrElse(receipt -> texts.put(receipt, text), () -> problems.put(text, noReceipt()));
         client.acknowledge(kafka, group, texts.keySet(), body.what())
                 .forEach((receipt, failure) -> problems.put(texts.get(receipt), Problem.of(failure)));
         return problems;
+    }
+
+    private static Problem noReceipt() {
+        return Problem.invalid(
+                "this is no receipt of this group", "send a receipt unchanged, to the group that has returned it");
     }
 
     private static void writeResult(String receipt, @Nullable Problem problem, JsonOutput out) {
