@@ -91,6 +91,7 @@ final class CopiedRecordsSteps {
         administer("acl remove gamma " + READ_PRICES);
 
         // as an older release has left it
+        administer("topic create dlq.old");
         write(root, "dlq.old", "\"__dlq.errors.topic\": \"prices\"");
         administer("acl allow gamma all topic dlq.old");
         assertTrue(mayGet("topics/dlq.old/messages"));
@@ -191,6 +192,7 @@ final class CopiedRecordsSteps {
         gamma.expect(201, "POST", "topics/gamma.jobs/messages", "{\"value\": \"%s\"}".formatted("x".repeat(200_000)));
         expire("gamma.jobs", "gamma.b");
         gamma.expect(403, "POST", "topics/dlq.gamma.b/messages", "{\"value\": 1}");
+        assertEquals(1, redrive(gamma, "dlq.gamma.b", "{\"to\": \"group\", \"dry_run\": true}"));
         assertEquals(1, redrive(gamma, "dlq.gamma.b", "{}"));
         assertFalse(administer("acl list").out().contains("dlq.gamma"), "no ACL is copied");
     }
