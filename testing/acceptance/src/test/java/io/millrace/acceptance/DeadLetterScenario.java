@@ -111,7 +111,7 @@ class DeadLetterScenario {
 
     /// In the same topic, the group would get it again and again.
     @Test
-    void whatAGroupRejectsInItsOwnDeadLetterTopicIsKeptInAnotherOne() {
+    void whatAGroupRejectsInItsOwnDeadLetterTopicIsKeptInAnotherOne() throws Exception {
         try (var broker = BrokerProcess.start(Map.of("auto.create.topics.enable", "true"))) {
             var topic = TestTopics.create(broker, "orders", 1);
             var group = TestTopics.uniqueName("billing");
@@ -125,6 +125,7 @@ class DeadLetterScenario {
 
             var steps = new RedriveSteps(broker);
             steps.aDeadLetterThatCannotBeSentFailsNoOther();
+            steps.whatAKilledRedriveHasWrittenIsNotDelivered();
             steps.topicsThatAreCreatedAgainAreOtherTopics();
         }
     }

@@ -5,12 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.CliRun;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.NodeConnections;
+import io.millrace.client.group.CoordinatorRequests;
+import io.millrace.client.produce.TransactionalProducer;
+import io.millrace.model.record.AddressedRecords;
+import io.millrace.model.record.LogRecord;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -165,6 +173,34 @@ final class RedriveSteps {
         assertEquals(
                 List.of("a", random, repetitive, "b", "a", repetitive, "b", random),
                 values(TestTopics.readAll(broker, topic)));
+    }
+
+    /// The share group reads uncommitted records, as by default.
+    void whatAKilledRedriveHasWrittenIsNotDelivered() throws Exception {
+        var topic = TestTopics.create(broker, "orders", 1);
+        var group = ShareMembers.group(broker);
+        var id = "dlq." + group + ".redrive";
+        produce(topic, "a");
+        reject(group, topic, 1, 1);
+        try (var admin = new ClusterAdmin(Map.of("bootstrap.servers", broker.bootstrap()));
+                var nodes = NodeConnections.of(admin)) {
+            var killed = TransactionalProducer.start(nodes, id);
+            var target = new TransactionalProducer.Target(topic, 0);
+            var record = LogRecord.of(System.currentTimeMillis(), null, UTF_8.encode("aborted"));
+            killed.begin(new CoordinatorRequests(id));
+            var addressed = killed.newBatch(target).redriven(true).add(AddressedRecords.wrap(record, group));
+            assertEquals(Optional.empty(), killed.write(target, addressed.build()));
+            assertEquals(
+                    Optional.empty(),
+                    killed.write(
+                            target,
+                            killed.newBatch(target).redriven(false).add(record).build()));
+        }
+        run("dlq redrive dlq.%s --to group".formatted(group)).exits(ExitCode.OK);
+        assertEquals(List.of("a"), take(group, topic, 1, AcknowledgeType.ACCEPT));
+        assertEquals(List.of("a"), values(TestTopics.readCommitted(broker, topic)));
+        var read = http.get("topics/" + topic + "/messages?partition=0&offset=0");
+        assertEquals(List.of("a"), read.at("/messages").findValuesAsText("value"));
     }
 
     /// The first dead-letter topic is created by hand here, without the setting.
