@@ -104,6 +104,10 @@ final class Job {
         return priority;
     }
 
+    boolean isDelayed() {
+        return delayMs > 0;
+    }
+
     boolean isInView() {
         return isInView;
     }

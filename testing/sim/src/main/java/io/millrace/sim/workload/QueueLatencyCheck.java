@@ -83,6 +83,8 @@ final class QueueLatencyCheck {
         for (var other : checker.jobs()) {
             if (other.partition() != ready.job().partition()
                     || other.priority() >= ready.job().priority()) continue;
+            // a disk that stalls makes a delayed job late, so only the offsets tell that it was there
+            if (ready.job().isDelayed() && ready.job().offset() > other.offset()) continue;
             for (var delivery : checker.deliveriesOf(other))
                 if (ready.fromMs() < delivery.requestMs() && delivery.responseMs() < ready.toMs())
                     throw checker.violation("Q5", ready.job(), "was passed over for %s, %s".formatted(other, delivery));
