@@ -4,10 +4,11 @@ import io.millrace.disk.FileIoExecutor;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 
-/// The file threads of a log directory: tasks run when a test calls [#runAll]; delayed tasks never run.
+/// The file threads of a log directory: tasks run when a test calls [#runAll]; delayed tasks wait for [#endDelays].
 public final class ManualFileIoExecutor implements FileIoExecutor {
 
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> delayed = new ArrayDeque<>();
 
     /// Simulates a full queue: new tasks are rejected.
     public boolean isFull;
@@ -17,6 +18,12 @@ public final class ManualFileIoExecutor implements FileIoExecutor {
         int done = 0;
         for (var work = waiting.poll(); work != null; work = waiting.poll(), done++) work.run();
         return done;
+    }
+
+    /// The delayed tasks run with the next [#runAll].
+    public void endDelays() {
+        waiting.addAll(delayed);
+        delayed.clear();
     }
 
     public int waiting() {
@@ -34,7 +41,9 @@ public final class ManualFileIoExecutor implements FileIoExecutor {
     }
 
     @Override
-    public void runOnSyncThreadLater(long delayMs, Runnable work) {}
+    public void runOnSyncThreadLater(long delayMs, Runnable work) {
+        delayed.add(work);
+    }
 
     @Override
     public void run(Runnable work) {
@@ -43,7 +52,9 @@ public final class ManualFileIoExecutor implements FileIoExecutor {
     }
 
     @Override
-    public void runLater(long delayMs, Runnable work) {}
+    public void runLater(long delayMs, Runnable work) {
+        delayed.add(work);
+    }
 
     @Override
     public void close() {

@@ -53,6 +53,9 @@ abstract class DeliveryNodeTest {
     /// Runs once, before the next record is read from the disk.
     Runnable beforeRead = () -> {};
 
+    /// How many reads were handed to the file threads, or refused by them.
+    int readCount;
+
     /// The dead-letter topic fails once at this offset; never if it is negative.
     long failureAt = -1;
 
@@ -146,6 +149,7 @@ abstract class DeliveryNodeTest {
     }
 
     void read(Runnable work) {
+        readCount++;
         fixture.shardContext.logDirectories().runOnFileThread(() -> {
             var first = beforeRead;
             beforeRead = () -> {};

@@ -1,10 +1,12 @@
 package io.millrace.queue.delivery;
 
 import static io.millrace.coordinator.delivery.AcknowledgeType.ACCEPT;
+import static io.millrace.coordinator.delivery.AcknowledgeType.GAP;
 import static io.millrace.coordinator.delivery.AcknowledgeType.REJECT;
 import static io.millrace.coordinator.delivery.AcknowledgeType.RELEASE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.coordinator.sharestate.DeliveryState;
 import io.millrace.coordinator.sharestate.Progress;
@@ -19,9 +21,12 @@ import io.millrace.model.record.BatchFilter;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.replica.CompactionScheduler;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -73,6 +78,81 @@ class HeldUpGroupTest extends DeliveryNodeTest {
         append("y", "priority", "9");
 
         assertEquals(List.of("0: 200000-200000 x1"), a.fetch(0));
+    }
+
+    /// The group knows 1,000 records of the key, of which compaction then leaves the last.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1_000})
+    void recordsOfAKeyThatCompactionHasRemovedArePassedTogether(int recordsPerBatch) {
+        set("share.order", "key");
+        setOfTopic("cleanup.policy", "compact");
+        setOfTopic("segment.ms", "1");
+        for (int i = 0; i < 1_000; i += recordsPerBatch) append("x".repeat(recordsPerBatch), "", "");
+        assertEquals(List.of("0: 0-0 x1"), a.fetch(0));
+        compact();
+        a.acknowledge(0, 0, ACCEPT);
+        int writes = states.changes.size();
+
+        // the leader does not read a batch that it sends, so it learns from the member that a record is missing
+        if (recordsPerBatch > 1) {
+            assertEquals(List.of("0: 1-1 x1"), ShareMember.acquired(a.send(one(a))));
+            a.acknowledge(1, 1, GAP);
+        }
+        var acquired = new ArrayList<>(a.fetch());
+        if (acquired.size() < 2) acquired.addAll(a.fetch());
+
+        assertEquals(Set.of("0: 999-999 x1", "0: 1000-1000 x1"), Set.copyOf(acquired));
+        assertTrue(states.changes.size() - writes < 5, "one write for each record");
+    }
+
+    /// Appends a record with the key `y` to a new segment, and compacts the others.
+    private void compact() {
+        fixture.advanceTime(2);
+        append("y", "", "");
+        fixture.runAll();
+        new CompactionScheduler(fixture.shards, fixture.shardContext, fixture.logDirectory).start();
+        // it begins after 15 seconds, and each of its steps is a delayed task
+        for (int i = 0; i < 200; i++) {
+            fixture.files.endDelays();
+            fixture.advanceTime(100);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aWaitingFetchGetsTheNextRecordOfAKeyWhenAPausedRecordExpiresOrIsDeleted(boolean expires) throws IOException {
+        set("share.order", "key");
+        set("share.retry.backoff.ms", "600000");
+        setOfTopic("delivery.ttl.ms", "0");
+        append("x", "expire-after", expires ? "2s" : "1h");
+        append("x", "", "");
+        a.fetch(0);
+        a.acknowledge(0, 0, RELEASE);
+        var waiting = a.send(a.request().setMaxWaitMs(20_000));
+
+        if (!expires) fixture.orders(0).deletions().deleteBefore(1);
+        passSeconds(3);
+
+        assertEquals(List.of("0: 1-1 x1"), ShareMember.acquired(waiting));
+    }
+
+    @Test
+    void readsThatHaveToBeRepeatedDoNotMultiply() {
+        set("share.order", "key");
+        var waiting = a.send(a.request(0).setMaxWaitMs(20_000));
+        fixture.files.isFull = true;
+        for (int i = 0; i < 20; i++) {
+            append(1);
+            fixture.advanceTime(1);
+        }
+
+        int before = readCount;
+        for (int i = 0; i < 100; i++) fixture.advanceTime(1);
+        assertEquals(5, readCount - before);
+
+        fixture.files.isFull = false;
+        fixture.advanceTime(20);
+        assertEquals(List.of("0: 0-0 x1"), ShareMember.acquired(waiting));
     }
 
     @Test

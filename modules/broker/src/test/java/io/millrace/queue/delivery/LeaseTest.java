@@ -66,6 +66,18 @@ class LeaseTest extends DeliveryNodeTest {
     }
 
     @Test
+    void aLeaseThatDoesNotWaitForRecordsWaitsUntilTheBacklogIsKnown() {
+        set("share.priority", "true");
+        for (int i = 0; i < 10; i++) append("x".repeat(10_000), "", "");
+        append("y", "priority", "9");
+        var leasing = holder("one", DEFAULTS);
+
+        var response = leasing.send(leasing.request(0).setMaxWaitMs(0));
+
+        assertEquals(List.of("0: 100000-100000 x1"), ShareMember.acquired(response));
+    }
+
+    @Test
     void aProbeWaitsForRecordsAndLeavesThemToOthers() {
         var probing = holder("one", new Lease(LeaseField.OF_GROUP, LeaseField.OF_GROUP, true));
         var probe = probing.send(probing.request(0));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.broker.BrokerFixture;
 import io.millrace.coordinator.delivery.AcknowledgeType;
@@ -103,6 +104,19 @@ class RedrivenDeliveryTest extends DeliveryNodeTest {
         end(true);
         fixture.advanceTime(100);
         assertEquals(List.of("2 again"), values(waiting));
+    }
+
+    @Test
+    void aTransactionThatHasEndedHoldsNobodyUpAlthoughNoMemberReads() {
+        begin(false, job("job", ""));
+        a.fetch(0);
+        passSeconds(7);
+        assertEquals(DeliveryStall.OPEN_TRANSACTION, counts().stall());
+
+        end(true);
+        passSeconds(2);
+
+        assertNull(counts().stall());
     }
 
     @Test

@@ -20,6 +20,9 @@ final class OffsetSelection implements BatchSelection {
     private long chosenCount;
     private long firstOffset = InFlightRecords.NONE;
 
+    /// All batches before this offset were seen.
+    private long nextOffset;
+
     OffsetSelection(InFlightRecords records, String member, long maxCount, DeliveryLimits limits, long nowMs) {
         this.records = records;
         this.member = member;
@@ -34,7 +37,10 @@ final class OffsetSelection implements BatchSelection {
     boolean offer(long offset) {
         boolean isAlone = isLastDelivery(offset);
         if (chosenCount >= maxCount || (isAlone && chosenCount > 0)) return false;
-        if (chosen.isEmpty()) firstOffset = offset;
+        if (chosen.isEmpty()) {
+            firstOffset = offset;
+            nextOffset = offset;
+        }
         boolean continuesLast = !chosen.isEmpty() && chosen.getLast().end() == offset;
         chosen.add(new OffsetRange(continuesLast ? chosen.removeLast().first() : offset, offset + 1));
         return ++chosenCount < maxCount && !isAlone;
@@ -54,7 +60,7 @@ final class OffsetSelection implements BatchSelection {
     @Override
     public boolean add(OffsetRange batch) {
         int before = count();
-        takeBefore(batch.first(), this::forget);
+        skipTo(batch.first());
         takeBefore(batch.end(), this::acquire);
         return count() > before;
     }
@@ -68,10 +74,18 @@ final class OffsetSelection implements BatchSelection {
 
     @Override
     public void skip(OffsetRange batch) {
-        takeBefore(batch.end(), this::forget);
+        skipTo(batch.end());
+    }
+
+    /// Compaction has removed the records up to `end`. Those that were not chosen are finished too: otherwise the
+    /// records of a key would be found missing one by one.
+    private void skipTo(long end) {
+        if (end > nextOffset) records.skip(nextOffset, end);
+        takeBefore(end, _ -> {});
     }
 
     private void takeBefore(long end, Consumer<OffsetRange> action) {
+        nextOffset = Math.max(nextOffset, end);
         while (!chosen.isEmpty() && chosen.getFirst().first() < end) {
             var next = chosen.removeFirst();
             if (next.end() > end) chosen.addFirst(new OffsetRange(end, next.end()));
@@ -86,11 +100,6 @@ final class OffsetSelection implements BatchSelection {
             records.acquire(run.first(), run.end(), member, nowMs + limits.lockDurationMs());
             acquired.add(run.first(), run.end(), run.status().deliveryCount() + 1);
         }
-    }
-
-    /// Compaction has removed these records.
-    private void forget(OffsetRange offsets) {
-        records.skip(offsets.first(), offsets.end());
     }
 
     @Override

@@ -27,6 +27,10 @@ final class AcquiringRead {
     /// The same for looking ahead. The rest is done in the background.
     private static final int MAX_LOOKS = 3;
 
+    /// The same for a lease that would get nothing, because it may not wait for the background. That is enough for a
+    /// million small records.
+    private static final int MAX_LEASE_LOOKS = 50;
+
     /// When a member asks again that waits for the background.
     private static final long CATCH_UP_DELAY_NS = 50_000_000;
 
@@ -89,7 +93,10 @@ final class AcquiringRead {
         boolean isBehind = lastLook.equals(AcquireResult.NOTHING) && lookahead.isBehind(target, wanted);
         if (isBehind && looks++ < MAX_LOOKS) return lookahead.advance().flatMap(this::deliverOrdered);
         var later = new AcquireResult.Nothing(CATCH_UP_DELAY_NS);
-        if (isBehind && lookahead.mustCatchUp(target, now.ms())) return Promise.completed(later);
+        if (isBehind && (lookahead.mustCatchUp(target, now.ms()) || ordered.readyCount() == 0))
+            return request.session().lease() != null && looks <= MAX_LEASE_LOOKS
+                    ? lookahead.advance().flatMap(this::deliverOrdered)
+                    : Promise.completed(later);
         var selection = ordered.select(request.member(), wanted, limits, now);
         return selection.firstOffset() == InFlightRecords.NONE
                 ? Promise.completed(isBehind ? later : lastLook)

@@ -2,7 +2,6 @@ package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.RecordTraits;
 import io.millrace.model.record.LogRecord;
-import io.millrace.model.record.TimeToLive;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
@@ -25,11 +24,6 @@ final class DeliveryHeaders {
     static int priority(LogRecord record) {
         var text = text(record, PRIORITY);
         return !text.isEmpty() && NUMBER.matcher(text).matches() ? Integer.parseInt(text) : 0;
-    }
-
-    /// See [TimeToLive#expiresAtMs].
-    static long expiresAtMs(LogRecord record, long ttlMs) {
-        return TimeToLive.expiresAtMs(record, ttlMs);
     }
 
     /// The value of the last header with this name; empty if there is none, or it is too long for a number.

@@ -28,6 +28,15 @@ record LoadedState(
         return next != InFlightRecords.NONE && source.hasRecordsFrom(next);
     }
 
+    /// Ends the records that were deleted or have expired. A read does that too, but nothing would start a read while
+    /// such a record holds back its key.
+    void endObsolete(DeliverySource source) {
+        records.advanceStart(source.partition().logStartOffset());
+        var ordered = lookahead.ordered();
+        if (ordered != null)
+            ordered.expire(source.settings().limits(), source.context().clock().wallMs());
+    }
+
     void close(Errors code) {
         writer.close(code);
         check.close();

@@ -110,6 +110,14 @@ final class Lookahead {
         return step;
     }
 
+    /// A member has found no record at an offset, although one was known. So compaction has removed it, and probably
+    /// further records of its key, each of which would cost the member a request.
+    void onMissing(long offset) {
+        if (ordered() == null || !step.isDone()) return;
+        step = new TraitsReader(source).read(offset).map(read -> onRead(read, null, offset));
+    }
+
+    /// @param reading gets the records; null if only the offsets without a record matter
     @SuppressWarnings("ReferenceEquality") // whether the settings have replaced it meanwhile
     private AcquireResult onRead(TraitsReader.Result read, @Nullable OrderedRecords reading, long first) {
         if (isClosed) return AcquireResult.NOTHING;

@@ -58,6 +58,9 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     /// The last read has found nothing, and the next read would not either before this time.
     private long emptyUntilMs = Long.MIN_VALUE;
 
+    /// Notifies a fetch at that time. There is only one, because each leads to a read that sets another.
+    private Loop.@Nullable Timer retryTimer;
+
     /// Why nothing is delivered any more; NONE while it is.
     private Errors refusal = Errors.NONE;
 
@@ -182,7 +185,8 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         }
         if (result instanceof AcquireResult.Nothing(long retryDelayNs) && retryDelayNs >= 0) {
             emptyUntilMs = context.nowMs() + TimeUnit.NANOSECONDS.toMillis(retryDelayNs);
-            source.shard().loop().schedule(retryDelayNs, this::notifyNext);
+            if (retryTimer != null) retryTimer.cancel();
+            retryTimer = source.shard().loop().schedule(retryDelayNs, this::notifyNext);
         }
         boolean isStale = wasBusy;
         wasBusy = false;
@@ -279,6 +283,9 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
                 : known.records().acknowledgeLease(session.member(), acknowledgements, limits, context.nowMs());
         if (code != Errors.NONE) return Promise.completed(code);
         source.counters().onAcknowledged(acknowledgements);
+        for (var each : acknowledgements)
+            if (each.type() == AcknowledgeType.GAP)
+                known.lookahead().onMissing(each.offsets().first());
         boolean isRenewal = acknowledgements.stream().allMatch(one -> one.type() == AcknowledgeType.RENEW);
         var stored = isRenewal ? Promise.completed(Errors.NONE) : known.writer().store();
         onChanged();
@@ -349,6 +356,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         stalls.check(state, widestLimits());
         if (state == null) return;
         chooseFormat(state.records());
+        if (!waiting.isEmpty()) state.endObsolete(source);
         // other groups may have freed memory, or the settings may have changed
         onChanged();
     }

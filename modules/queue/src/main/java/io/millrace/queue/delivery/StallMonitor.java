@@ -68,7 +68,8 @@ final class StallMonitor {
         if (isUnreadable) return DeliveryStall.UNREADABLE;
         if (firstNew >= partition.highWatermark()) return null;
         if (records.freeLocks(limits) <= 0) return DeliveryStall.LOCKS;
-        if (isAtOpenTransaction) return DeliveryStall.OPEN_TRANSACTION;
+        boolean hasOpenTransaction = partition.lastStableOffset() < partition.highWatermark();
+        if (isAtOpenTransaction && hasOpenTransaction) return DeliveryStall.OPEN_TRANSACTION;
         if (state.hasAvailable(source, limits)) return null;
         if (!records.mayExtend()) return DeliveryStall.TOO_MANY_RETRIES;
         long next = state.lookahead().end();

@@ -127,7 +127,7 @@ final class TraitsReader {
                     record.offset(),
                     DeliveryHeaders.keyHash(record.key()),
                     DeliveryHeaders.priority(record),
-                    DeliveryHeaders.expiresAtMs(record, ttlMs)));
+                    TimeToLive.expiresAtMs(record, ttlMs)));
             end = record.offset() + 1;
         }
 
