@@ -4,7 +4,8 @@ import io.millrace.disk.FileIoExecutor;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
 
-/// The file threads of a log directory: tasks run when a test calls [#runAll]; delayed tasks wait for [#endDelays].
+/// The file threads of a log directory: tasks run when a test calls [#runAll]; delayed tasks wait for
+/// [#endDelays].
 public final class ManualFileIoExecutor implements FileIoExecutor {
 
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();

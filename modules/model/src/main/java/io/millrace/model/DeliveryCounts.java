@@ -4,12 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The unfinished records of a share group in a partition.
 ///
-/// @param ready    wait for a member, or for an earlier record of their key. Transaction markers count until a member
-///                 has passed them
+/// @param ready    wait for a member, or for an earlier record of their key. Transaction markers count until a
+///                 member has passed them
 /// @param inFlight are held by members
 /// @param retrying wait for the end of their backoff
 /// @param failed   wait to be written to the dead-letter topic
-/// @param oldestMs when the first unfinished record has arrived, as far as it says; [#NO_TIME] if there is none, or it is not known
+/// @param oldestMs when the first unfinished record has arrived, as far as it says; [#NO_TIME] if there is none,
+///                 or it is not known
 /// @param stall    null if nothing holds the group up
 public record DeliveryCounts(
         long ready,

@@ -6,10 +6,11 @@ import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.TimeToLive;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Writes the time of their arrival into the records of a batch whose timestamps are too far from it, so that their
-/// [TimeToLive] does not depend on the clock of their producer. Thread-safe.
+/// Writes the time of their arrival into the records of a batch whose timestamps are too far from it, so that
+/// their [TimeToLive] does not depend on the clock of their producer. Thread-safe.
 final class ArrivalTimes {
-    /// A batch is built again in memory. With more records it is refused as too large, and producers then split it.
+    /// A batch is built again in memory. With more records it is refused as too large, and producers then split
+    /// it.
     private static final int MAX_RECORDS = 100_000;
 
     private ArrivalTimes() {}

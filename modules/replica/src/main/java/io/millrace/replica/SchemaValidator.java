@@ -28,8 +28,8 @@ final class SchemaValidator implements Consumer<LogRecord> {
     private final String topic;
     private final boolean decodes;
     private final boolean isCompacted;
-    /// The offsets of the cancellations that were taken out of the batch. The header alone does not make a record a
-    /// cancellation: on a topic without delays, consumers get the record.
+    /// The offsets of the cancellations that were taken out of the batch. The header alone does not make a record
+    /// a cancellation: on a topic without delays, consumers get the record.
     private final Set<Long> cancellations;
 
     private final List<RecordError> errors = new ArrayList<>();

@@ -25,9 +25,9 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// Queries about delayed records and their answers, as tagged fields of ListOffsets, and of DeleteRecords for a purge.
-/// So the rights on the topic and the audit log apply. A request names one topic and the partition -1, which older
-/// nodes refuse.
+/// Queries about delayed records and their answers, as tagged fields of ListOffsets, and of DeleteRecords for a
+/// purge. So the rights on the topic and the audit log apply. A request names one topic and the partition -1,
+/// which older nodes refuse.
 public final class DelayedRecordsField {
     /// Stands for all partitions of `__delayed_records`, wherever their leaders are.
     public static final int ALL_LOGS = -1;

@@ -10,10 +10,10 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/// The [DeliveryCounts] of share groups, as tagged fields of DescribeShareGroupOffsets. A request with the field goes
-/// to
-/// the leader of its partitions instead of the group coordinator, and names its topics. Each partition of the response
-/// has the counts or an error, and no offsets. Older nodes ignore the field.
+/// The [DeliveryCounts] of share groups, as tagged fields of DescribeShareGroupOffsets. A request with the field
+/// goes to
+/// the leader of its partitions instead of the group coordinator, and names its topics. Each partition of the
+/// response has the counts or an error, and no offsets. Older nodes ignore the field.
 public final class DeliveryCountsField {
     /// Far above the tags that Kafka assigns.
     private static final int TAG = 20_000;

@@ -5,9 +5,9 @@ import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
-/// Makes a ShareFetch or ShareAcknowledge one without a share session, as a tagged field. The member id then names a
-/// lease: its records stay locked when the connection ends, and any connection can acknowledge them. The session epoch
-/// is ignored, and each ShareFetch names all its partitions.
+/// Makes a ShareFetch or ShareAcknowledge one without a share session, as a tagged field. The member id then names
+/// a lease: its records stay locked when the connection ends, and any connection can acknowledge them. The session
+/// epoch is ignored, and each ShareFetch names all its partitions.
 ///
 /// Accepting, releasing or rejecting a finished record succeeds, so that a request can be repeated.
 public final class LeaseField {

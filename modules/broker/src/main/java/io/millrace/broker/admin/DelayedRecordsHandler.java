@@ -12,10 +12,11 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Counts, lists and purges delayed records for requests with a [DelayedRecordsField], and passes other requests on.
+/// Counts, lists and purges delayed records for requests with a [DelayedRecordsField], and passes other requests
+/// on.
 ///
-/// The checks of ListOffsets and DeleteRecords have required the rights to describe and to delete. A list also needs
-/// the right to read the topic.
+/// The checks of ListOffsets and DeleteRecords have required the rights to describe and to delete. A list also
+/// needs the right to read the topic.
 public final class DelayedRecordsHandler<Q extends ApiMessage, R extends ApiMessage> implements ApiHandler<Q, R> {
     private final ApiHandler<Q, R> ordinary;
     private final Supplier<R> emptyResponse;

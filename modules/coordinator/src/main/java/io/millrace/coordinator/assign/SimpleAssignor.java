@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 
-/// Implements [Assignor#SIMPLE]: every member gets all partitions of its topics. So no member is idle while records
-/// wait in the partition of a member that is busy or hangs.
+/// Implements [Assignor#SIMPLE]: every member gets all partitions of its topics. So no member is idle while
+/// records wait in the partition of a member that is busy or hangs.
 ///
 /// Each pair of a member and a partition takes memory in the partition's leader. In a group with more than
 /// [#MAX_PAIRS], the members take turns, and each partition has as many members as that allows, but at least two.

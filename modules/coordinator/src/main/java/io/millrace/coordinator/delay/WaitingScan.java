@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Counts or lists the records of one topic that wait in a log. The caller reads the parts that [#next] names, while
-/// the schedule goes on.
+/// Counts or lists the records of one topic that wait in a log. The caller reads the parts that [#next] names,
+/// while the schedule goes on.
 ///
-/// Parts are read in the order of their first due times, and only if they can change the result. A count also reads the
-/// parts before a new cancellation, to remove the cancelled records.
+/// Parts are read in the order of their first due times, and only if they can change the result. A count also
+/// reads the parts before a new cancellation, to remove the cancelled records.
 public final class WaitingScan {
     private final ChunkIndex chunks;
     private final WaitingRecords waiting;

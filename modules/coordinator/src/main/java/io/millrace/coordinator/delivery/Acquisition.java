@@ -114,7 +114,7 @@ public final class Acquisition implements BatchSelection {
     private long wantedCount(RecordRun run) {
         if (isSuspect(run)) return count() > 0 ? 0 : Math.min(suspectCount(run), options.maxRecords());
         long max = options.isRecordLimit() ? options.maxRecords() : Integer.MAX_VALUE;
-return max - count();
+        return max - count();
     }
 
     /// How many of the records the locks allow: whole batches if possible, but at most twice as many as the limit.

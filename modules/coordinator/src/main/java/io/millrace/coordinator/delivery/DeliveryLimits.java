@@ -22,8 +22,8 @@ public record DeliveryLimits(
         return new DeliveryLimits(locks, maxDeliveries, lockDurationMs, mayRenew, hasDeadLetters, backoff);
     }
 
-    /// For a member that chooses the duration of its locks. It cannot get longer locks that way if it may not renew
-    /// them.
+    /// For a member that chooses the duration of its locks. It cannot get longer locks that way if it may not
+    /// renew them.
     public DeliveryLimits withLockDuration(long wantedMs) {
         long durationMs = mayRenew ? wantedMs : Math.min(wantedMs, lockDurationMs);
         return new DeliveryLimits(maxRecordLocks, maxDeliveries, durationMs, mayRenew, hasDeadLetters, backoff);

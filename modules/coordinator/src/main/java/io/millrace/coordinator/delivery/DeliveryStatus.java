@@ -7,16 +7,15 @@ import io.millrace.model.OffsetRange;
 
 /// The state of a record that is not finished, for one share group. Times are on the clock of [InFlightRecords].
 sealed interface DeliveryStatus {
-    
 
     /// How often the record was delivered, also to the member that has it now.
     int deliveryCount();
 
     /// Can be delivered.
     record Ready(int deliveryCount) implements DeliveryStatus {
-/// Of a record that was never delivered.
-static final DeliveryStatus NEW = new Ready(0);
-}
+        /// Of a record that was never delivered.
+        static final DeliveryStatus NEW = new Ready(0);
+    }
 
     /// A member has the record.
     record Acquired(int deliveryCount, String member, long untilMs) implements DeliveryStatus {}

@@ -31,7 +31,8 @@ public final class InFlightRecords {
     /// While there are so many runs of unfinished records, no record is delivered for the first time.
     static final int MAX_RUNS = 20_000;
 
-    /// While the finished records take so much, the end offset stays. That is enough for 8 million scattered records.
+    /// While the finished records take so much, the end offset stays. That is enough for 8 million scattered
+    /// records.
     static final int MAX_FINISHED_BYTES = 1 << 20;
 
     /// The same if they are stored as batches.
@@ -77,8 +78,7 @@ public final class InFlightRecords {
         for (var batch : stored.batches()) {
             long first = Math.max(runs.start(), batch.offsets().first());
             var status = DeliveryStatus.of(batch, now);
-            if (batch.state().isFinal() || first >= batch.offsets().end() || status.equals(Ready.NEW))
-                continue;
+            if (batch.state().isFinal() || first >= batch.offsets().end() || status.equals(Ready.NEW)) continue;
             runs.set(first, batch.offsets().end(), status, false);
             noteTime(status);
         }
@@ -176,8 +176,8 @@ public final class InFlightRecords {
                 : runs.find(first, endOffset(), status -> status instanceof Ready(int count) && count > 0);
     }
 
-    /// The first consecutive records between `first` and `to` that can be delivered, in the same state; null if there
-    /// are none.
+    /// The first consecutive records between `first` and `to` that can be delivered, in the same state; null if
+    /// there are none.
     @Nullable
     RecordRun findAvailable(long first, long to) {
         return runs.find(first, to, status -> status instanceof Ready);
@@ -221,8 +221,8 @@ public final class InFlightRecords {
         return acknowledge(member, acknowledgements, limits, nowMs, false);
     }
 
-    /// The same for the holder of a lease, who repeats a request that got no response. So finished records cause an
-    /// error only if they are renewed.
+    /// The same for the holder of a lease, who repeats a request that got no response. So finished records cause
+    /// an error only if they are renewed.
     public Errors acknowledgeLease(
             String lease, List<Acknowledgement> acknowledgements, DeliveryLimits limits, long nowMs) {
         return acknowledge(lease, acknowledgements, limits, nowMs, true);
@@ -355,8 +355,8 @@ public final class InFlightRecords {
                 run -> finish(run.first(), run.end()));
     }
 
-    /// Releases the records that members have had for too long, and ends the pauses that are over. Returns how many
-    /// records were released.
+    /// Releases the records that members have had for too long, and ends the pauses that are over. Returns how
+    /// many records were released.
     public long expireLocks(DeliveryLimits limits, long nowMs) {
         long before = runs.acquiredCount();
         if (nextExpiryMs <= nowMs) {

@@ -2,11 +2,11 @@ package io.millrace.coordinator.delivery;
 
 import java.util.List;
 
-/// Selects records by key, priority and time to live. For that it knows the [RecordTraits] of all unfinished records,
-/// from the start offset up to where the log was looked at.
+/// Selects records by key, priority and time to live. For that it knows the [RecordTraits] of all unfinished
+/// records, from the start offset up to where the log was looked at.
 ///
-/// Of each key, one record is delivered at a time. If a member got several, it could release the first and accept the
-/// second.
+/// Of each key, one record is delivered at a time. If a member got several, it could release the first and accept
+/// the second.
 public final class OrderedRecords {
     private final InFlightRecords records;
     private final DeliveryOrder order;
@@ -37,8 +37,8 @@ public final class OrderedRecords {
             if (record.offset() < next) continue;
             if (record.offset() > next) records.skip(next, record.offset());
             next = record.offset() + 1;
-            var status =
-                    record.offset() >= records.endOffset() ? DeliveryStatus.Ready.NEW : records.statusOf(record.offset());
+            boolean isNew = record.offset() >= records.endOffset();
+            var status = isNew ? DeliveryStatus.Ready.NEW : records.statusOf(record.offset());
             records.extendTo(next);
             if (status != null && !(status instanceof DeliveryStatus.Dead))
                 index.add(relevant(record), status instanceof DeliveryStatus.Ready);
@@ -79,8 +79,8 @@ public final class OrderedRecords {
         }
     }
 
-    /// Selects records for a member, at most `maxRecords`. Records whose time to live is over are not delivered any
-    /// more. If the order depends on priorities, all selected records have the highest priority that is ready,
+    /// Selects records for a member, at most `maxRecords`. Records whose time to live is over are not delivered
+    /// any more. If the order depends on priorities, all selected records have the highest priority that is ready,
     /// because a client returns them in the order of their offsets.
     public BatchSelection select(String member, int maxRecords, DeliveryLimits limits, Moment now) {
         records.endPauses(now.ms());

@@ -1,7 +1,7 @@
 package io.millrace.coordinator.delivery;
 
-/// Learns what happens to [InFlightRecords]. A range may have offsets without a record, and records that have ended
-/// before.
+/// Learns what happens to [InFlightRecords]. A range may have offsets without a record, and records that have
+/// ended before.
 public interface RecordObserver {
     RecordObserver NONE = new RecordObserver() {};
 

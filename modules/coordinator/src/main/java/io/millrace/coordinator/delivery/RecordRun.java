@@ -2,7 +2,8 @@ package io.millrace.coordinator.delivery;
 
 import io.millrace.model.OffsetRange;
 
-/// Records in the same state, so that a thousand records cost as much as one. Finished records may lie between them.
+/// Records in the same state, so that a thousand records cost as much as one. Finished records may lie between
+/// them.
 ///
 /// @param first     no record of the run is before it
 /// @param end       no record of the run is at or after it

@@ -12,11 +12,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The states of the records from [#start] on, in two layers. Finished records are in an [OffsetSet], so it does not
-/// matter how scattered they are. The others are in [RecordRun]s, unless they are [new][Ready#NEW].
+/// The states of the records from [#start] on, in two layers. Finished records are in an [OffsetSet], so it does
+/// not matter how scattered they are. The others are in [RecordRun]s, unless they are [new][Ready#NEW].
 ///
-/// What holds after every method: the record at [#start] is not finished. Runs do not overlap, and have at least one
-/// record each. Neighbours with only finished records between them have different states, unless a member has them.
+/// What holds after every method: the record at [#start] is not finished. Runs do not overlap, and have at least
+/// one record each. Neighbours with only finished records between them have different states, unless a member has
+/// them.
 final class RecordRuns {
     /// By their first offset.
     private final TreeMap<Long, RecordRun> runs = new TreeMap<>();

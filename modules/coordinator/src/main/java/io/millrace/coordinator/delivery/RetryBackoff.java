@@ -13,12 +13,12 @@ public record RetryBackoff(long firstMs, long maxMs) {
     /// A century. Longer times would overflow.
     private static final long LONGEST_MS = 100L * 365 * 24 * 3_600_000;
 
+    /// A pause is rounded up by at most this, and by at most a quarter of its length.
+    private static final long MAX_ROUNDING_MS = 500;
+
     public RetryBackoff {
         maxMs = Math.min(maxMs, LONGEST_MS);
     }
-
-    /// A pause is rounded up by at most this, and by at most a quarter of its length.
-    private static final long MAX_ROUNDING_MS = 500;
 
     /// The pause after so many deliveries without success.
     long pauseMs(int deliveries) {
@@ -26,7 +26,8 @@ public record RetryBackoff(long firstMs, long maxMs) {
         return firstMs > maxMs >> doublings ? maxMs : firstMs << doublings;
     }
 
-    /// A time soon after the end of a pause that begins now, which is the same for pauses that begin a moment later.
+    /// A time soon after the end of a pause that begins now, which is the same for pauses that begin a moment
+    /// later.
     static long roundedEndMs(long pauseMs, long nowMs) {
         long stepMs = Math.clamp(pauseMs / 4, 1, MAX_ROUNDING_MS);
         return Math.ceilDiv(nowMs + pauseMs, stepMs) * stepMs;

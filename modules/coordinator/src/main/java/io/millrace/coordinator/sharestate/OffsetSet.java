@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An immutable set of offsets. A range of any length takes a few bytes, and scattered offsets one bit each.
 ///
-/// Offsets are divided into pages of [#PAGE_OFFSETS]. A page is a bitmap, unless it is empty or full; full pages that
-/// follow each other are joined. So equal sets have equal parts.
+/// Offsets are divided into pages of [#PAGE_OFFSETS]. A page is a bitmap, unless it is empty or full; full pages
+/// that follow each other are joined. So equal sets have equal parts.
 public final class OffsetSet {
     public static final OffsetSet EMPTY = new OffsetSet(List.of());
 
@@ -214,9 +214,9 @@ public final class OffsetSet {
         return parts.size() * (Long.BYTES + Short.BYTES + PAGE_BYTES);
     }
 
-    /// Each part begins with its first offset as i64, and an i16. After -1 follows the end of full pages as i64, after
-    /// -2 a bitmap of 512 bytes with the lowest bit first. Otherwise so many ranges follow, each as two i16 that
-    /// count from the beginning of the page.
+    /// Each part begins with its first offset as i64, and an i16. After -1 follows the end of full pages as i64,
+    /// after -2 a bitmap of 512 bytes with the lowest bit first. Otherwise so many ranges follow, each as two i16
+    /// that count from the beginning of the page.
     public byte[] toBytes() {
         var out = ByteBuffer.allocate(maxBytes());
         for (var part : parts) {

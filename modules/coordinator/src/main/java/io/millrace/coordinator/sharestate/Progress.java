@@ -3,7 +3,8 @@ package io.millrace.coordinator.sharestate;
 /// What the state of a share group in a partition has besides Kafka's fields.
 ///
 /// @param finished   records that are never delivered again, whatever the [StateBatch]es say about them
-/// @param skippedEnd the group has begun at this offset, and earlier records that it never got may still exist; else 0
+/// @param skippedEnd the group has begun at this offset, and earlier records that it never got may still exist;
+///                   else 0
 public record Progress(OffsetSet finished, long skippedEnd) {
     public static final Progress NONE = new Progress(OffsetSet.EMPTY, 0);
 

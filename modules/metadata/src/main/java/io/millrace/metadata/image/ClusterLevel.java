@@ -47,9 +47,9 @@ public enum ClusterLevel {
     /// whose replicas are all lost. Older releases know neither request.
     RECOVERY(11),
 
-    /// Share groups store which records are finished as a set, dead letters can be sent back to one group, and workers
-    /// lease records over HTTP. Older releases would deliver finished records again, and take a batch for one group
-    /// for a transaction marker.
+    /// Share groups store which records are finished as a set, dead letters can be sent back to one group, and
+    /// workers lease records over HTTP. Older releases would deliver finished records again, and take a batch for
+    /// one group for a transaction marker.
     QUEUES(12);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.

@@ -2,7 +2,8 @@ package io.millrace.model.record;
 
 import java.util.function.Consumer;
 
-/// Recognizes batches that only [cancel][DueTime#CANCEL] delayed records. Limits for payloads do not apply to them.
+/// Recognizes batches that only [cancel][DueTime#CANCEL] delayed records. Limits for payloads do not apply to
+/// them.
 public final class Cancellations implements Consumer<LogRecord> {
     private static final int MAX_SMALL_BYTES = 64 << 10;
 

@@ -151,8 +151,8 @@ public final class RecordBatch {
         return (attributes() & CONTROL_MASK) != 0;
     }
 
-    /// Whether a redrive has written the batch. Share groups get its records only when its transaction is committed,
-    /// whatever their isolation level. If it is a control batch too, it has [AddressedRecords].
+    /// Whether a redrive has written the batch. Share groups get its records only when its transaction is
+    /// committed, whatever their isolation level. If it is a control batch too, it has [AddressedRecords].
     public boolean isRedriven() {
         return (attributes() & REDRIVEN_MASK) != 0 && isTransactional();
     }

@@ -14,8 +14,8 @@ public final class TimeToLive {
     /// The header with a [HeaderDuration], which replaces the time to live of the topic.
     public static final String EXPIRE_AFTER = "expire-after";
 
-    /// The header with the time of the arrival and the timestamp of the record, in milliseconds since 1970 and with a
-    /// slash between them. It does not count in a copy of the record that has another timestamp.
+    /// The header with the time of the arrival and the timestamp of the record, in milliseconds since 1970 and
+    /// with a slash between them. It does not count in a copy of the record that has another timestamp.
     public static final String ARRIVED_AT = "arrived-at";
 
     /// A timestamp that is so close to the arrival always stands for it.

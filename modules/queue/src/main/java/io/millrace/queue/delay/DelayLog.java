@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a partition of `__delayed_records` for its [DelayQueue], and appends to it. Belongs to the partition's loop.
+/// Reads a partition of `__delayed_records` for its [DelayQueue], and appends to it. Belongs to the partition's
+/// loop.
 final class DelayLog {
     private static final long MAX_READ_BYTES = 1 << 20;
 

@@ -28,7 +28,8 @@ final class DelayedRecordSelection implements Consumer<LogRecord> {
     /// With more invalid records in a batch, only the first ones are named.
     private static final int MAX_ERRORS = 100;
 
-    /// How far the clock of another cluster may be ahead without changing the order of records that are copied from it.
+    /// How far the clock of another cluster may be ahead without changing the order of records that are copied
+    /// from it.
     private static final long MAX_CLOCK_SKEW_MS = 1_000;
 
     private final RecordBatch batch;

@@ -22,8 +22,8 @@ import org.apache.kafka.common.protocol.Errors;
 final class QueueQueries {
     /// Further queries are refused.
     private static final int MAX_WAITING = 256;
-    /// A count that took longer is reused, for [#REUSE_FACTOR] times as long. Otherwise a dashboard could keep the node
-    /// reading a long log in which records are cancelled all the time.
+    /// A count that took longer is reused, for [#REUSE_FACTOR] times as long. Otherwise a dashboard could keep the
+    /// node reading a long log in which records are cancelled all the time.
     private static final long SLOW_COUNT_NS = 200_000_000;
 
     private static final int REUSE_FACTOR = 5;

@@ -27,8 +27,8 @@ final class AcquiringRead {
     /// The same for looking ahead. The rest is done in the background.
     private static final int MAX_LOOKS = 3;
 
-    /// The same for a lease that would get nothing, because it may not wait for the background. That is enough for a
-    /// million small records.
+    /// The same for a lease that would get nothing, because it may not wait for the background. That is enough for
+    /// a million small records.
     private static final int MAX_LEASE_LOOKS = 50;
 
     /// When a member asks again that waits for the background.
@@ -73,8 +73,8 @@ final class AcquiringRead {
         return lookahead.ordered() == null ? deliverNext() : deliverOrdered(AcquireResult.NOTHING);
     }
 
-    /// In the order of the offsets. Offsets without a record would count towards a strict limit, so that each could
-    /// cost the member a whole request.
+    /// In the order of the offsets. Offsets without a record would count towards a strict limit, so that each
+    /// could cost the member a whole request.
     private Promise<AcquireResult> deliverNext() {
         long nowMs = source.context().nowMs();
         long offset = records.nextOffset(limits, nowMs);

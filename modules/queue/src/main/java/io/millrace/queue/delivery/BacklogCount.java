@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// Counts the unfinished records of a share group in a partition, for administrators. Belongs to the loop of the
 /// partition.
 ///
-/// Delayed records and views leave many offsets without a record. In such topics it looks ahead first, so that these
-/// offsets are not counted. What it does not get to in time counts as ready, and the next count goes on from there.
+/// Delayed records and views leave many offsets without a record. In such topics it looks ahead first, so that
+/// these offsets are not counted. What it does not get to in time counts as ready, and the next count goes on from
+/// there.
 final class BacklogCount {
     private static final long MAX_LOOKING_MS = 1_000;
 

@@ -22,8 +22,8 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Answers a DescribeShareGroupOffsets with a [DeliveryCountsField], for the partitions that this node leads. All other
-/// requests go to the handler that describes offsets.
+/// Answers a DescribeShareGroupOffsets with a [DeliveryCountsField], for the partitions that this node leads. All
+/// other requests go to the handler that describes offsets.
 public final class DeliveryCountsHandler
         implements ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
     private final ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> offsets;

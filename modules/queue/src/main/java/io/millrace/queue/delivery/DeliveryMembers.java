@@ -16,8 +16,8 @@ final class DeliveryMembers {
     /// The newest share session of each member that has fetched from this partition.
     private final Map<String, Long> sessions = new HashMap<>();
 
-    /// Sessions that have begun since the state was read. They get nothing before it is known that the group's offsets
-    /// were not reset meanwhile.
+    /// Sessions that have begun since the state was read. They get nothing before it is known that the group's
+    /// offsets were not reset meanwhile.
     private final Set<Long> unchecked = new HashSet<>();
 
     /// Members that do not fetch from this partition any more, and may still have records of it.

@@ -8,9 +8,9 @@ import io.millrace.model.Promise;
 import io.millrace.replica.Shards;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at the records of a partition before they are delivered. Offsets without a record for the group are finished
-/// then. If the order of deliveries depends on the records, [OrderedRecords] learns what it needs. Belongs to the loop
-/// of the partition.
+/// Looks at the records of a partition before they are delivered. Offsets without a record for the group are
+/// finished then. If the order of deliveries depends on the records, [OrderedRecords] learns what it needs.
+/// Belongs to the loop of the partition.
 ///
 /// With priorities it looks at the whole backlog, otherwise until enough records are ready. It goes on in the
 /// background, one read at a time, as far as [LookaheadMemory] allows.
@@ -18,8 +18,8 @@ final class Lookahead {
     /// So much may a group take even if other groups have all the memory.
     private static final long MIN_BYTES = 256 << 10;
 
-    /// For how long deliveries by priority wait until the whole backlog is known: when it is read for the first time,
-    /// and later, after a burst.
+    /// For how long deliveries by priority wait until the whole backlog is known: when it is read for the first
+    /// time, and later, after a burst.
     private static final long FIRST_CATCH_UP_MS = 5_000;
 
     private static final long CATCH_UP_MS = 700;
@@ -99,8 +99,8 @@ final class Lookahead {
         return nowMs - behindSinceMs < (hasCaughtUp ? CATCH_UP_MS : FIRST_CATCH_UP_MS);
     }
 
-    /// Looks at the next records, or waits for the read in progress. The result is [AcquireResult#NOTHING], or says why
-    /// nothing could be read.
+    /// Looks at the next records, or waits for the read in progress. The result is [AcquireResult#NOTHING], or
+    /// says why nothing could be read.
     Promise<AcquireResult> advance() {
         if (!step.isDone()) return step;
         records.advanceStart(source.partition().logStartOffset());
@@ -110,8 +110,8 @@ final class Lookahead {
         return step;
     }
 
-    /// A member has found no record at an offset, although one was known. So compaction has removed it, and probably
-    /// further records of its key, each of which would cost the member a request.
+    /// A member has found no record at an offset, although one was known. So compaction has removed it, and
+    /// probably further records of its key, each of which would cost the member a request.
     void onMissing(long offset) {
         if (ordered() == null || !step.isDone()) return;
         step = new TraitsReader(source).read(offset).map(read -> onRead(read, null, offset));

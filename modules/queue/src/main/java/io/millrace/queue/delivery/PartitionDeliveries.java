@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The deliveries from the partitions of one event loop. Belongs to that loop.
 ///
-/// A delivery exists while share sessions or leases use it, and for a minute longer if it knows much of the backlog.
-/// Then the state is forgotten, and the next session reads it again.
+/// A delivery exists while share sessions or leases use it, and for a minute longer if it knows much of the
+/// backlog. Then the state is forgotten, and the next session reads it again.
 final class PartitionDeliveries {
 
     /// How long a fetch waits for a partition that is being opened.
@@ -138,8 +138,8 @@ final class PartitionDeliveries {
                 : Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
-    /// Counts the unfinished records of a group. Empty if this node does not lead the partition, or cannot read the
-    /// state.
+    /// Counts the unfinished records of a group. Empty if this node does not lead the partition, or cannot read
+    /// the state.
     ///
     /// @param stored what the share coordinator knows
     Promise<Optional<DeliveryCounts>> count(SharePartition key, SummaryResult.Found stored) {

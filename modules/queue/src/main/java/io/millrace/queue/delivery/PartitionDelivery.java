@@ -218,8 +218,8 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         else waiting.notifyEach();
     }
 
-    /// Notifies the fetch that has waited longest, if there is something for it. Beyond the limit of locks only some
-    /// members get records, so all are notified.
+    /// Notifies the fetch that has waited longest, if there is something for it. Beyond the limit of locks only
+    /// some members get records, so all are notified.
     private void notifyNext() {
         wasBusy |= isReading;
         if (state == null || waiting.isEmpty() || !hasAvailable()) return;

@@ -14,8 +14,8 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
-/// Passes batches to a [BatchSelection], and cuts off those before the first and after the last record that the member
-/// gets.
+/// Passes batches to a [BatchSelection], and cuts off those before the first and after the last record that the
+/// member gets.
 final class SelectedBatches {
     /// Records that the member does not get are sent between others up to this size, because another request costs
     /// more.

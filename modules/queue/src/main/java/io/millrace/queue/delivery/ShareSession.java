@@ -41,7 +41,8 @@ final class ShareSession {
         this.member = member;
     }
 
-    /// Stands in for the session of one request with a [LeaseField]. It never ends, so nothing releases its records.
+    /// Stands in for the session of one request with a [LeaseField]. It never ends, so nothing releases its
+    /// records.
     static ShareSession ofLease(String group, String member, Lease lease) {
         return new ShareSession(LEASE_ID, group, member, lease);
     }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out what keeps a share group from going on in a partition, and reports it in the log and as a metric. Belongs
-/// to the loop of the partition.
+/// Finds out what keeps a share group from going on in a partition, and reports it in the log and as a metric.
+/// Belongs to the loop of the partition.
 final class StallMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(StallMonitor.class);
 

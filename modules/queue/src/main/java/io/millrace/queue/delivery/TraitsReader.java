@@ -15,8 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads which records a share group has in a part of a partition, and what their delivery depends on. A file thread
-/// parses them, because they may be compressed.
+/// Reads which records a share group has in a part of a partition, and what their delivery depends on. A file
+/// thread parses them, because they may be compressed.
 final class TraitsReader {
     private static final Logger LOG = LoggerFactory.getLogger(TraitsReader.class);
 
@@ -104,8 +104,8 @@ final class TraitsReader {
             return end > first ? new Found(records, end, firstTimeMs) : CORRUPT;
         }
 
-        /// A batch that is too large when it is decompressed, or malformed, must not stop the group. Members may be
-        /// able to read it, so its records are delivered as if they had no key and no headers.
+        /// A batch that is too large when it is decompressed, or malformed, must not stop the group. Members may
+        /// be able to read it, so its records are delivered as if they had no key and no headers.
         private void parse(RecordBatch batch) {
             try {
                 source.context().reader().read(batch, this::add);

@@ -36,8 +36,8 @@ final class VisibleRecords {
     /// @param result what the member gets instead
     record Missing(AcquireResult result) implements Result {}
 
-    /// Consecutive batches. What a view does not show is missing between their offsets. Readers must stop at a batch
-    /// that [is redriven][RecordBatch#isRedriven]: the first batch never is.
+    /// Consecutive batches. What a view does not show is missing between their offsets. Readers must stop at a
+    /// batch that [is redriven][RecordBatch#isRedriven]: the first batch never is.
     sealed interface Batches extends Result {
 
         /// Reads all batches into memory. Blocks.

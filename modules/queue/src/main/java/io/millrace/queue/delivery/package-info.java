@@ -8,8 +8,8 @@
 /// on the loop of its connection, and goes to the loops of its partitions
 /// ([WaitingShareFetch], [ShareAcknowledgements]).
 ///
-/// [Lookahead] reads the backlog for keys and priorities. [BacklogCount] and [StallMonitor] tell operators what waits,
-/// and why.
+/// [Lookahead] reads the backlog for keys and priorities. [BacklogCount] and [StallMonitor] tell operators what
+/// waits, and why.
 @NullMarked
 package io.millrace.queue.delivery;
 

@@ -9,8 +9,8 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// An idempotent producer that writes to all partitions of a topic, and expects no lasting error. Runs on the client's
-/// event loop.
+/// An idempotent producer that writes to all partitions of a topic, and expects no lasting error. Runs on the
+/// client's event loop.
 final class IdempotentWriter implements PartitionProducer.Callback {
     private static final int INIT_PRODUCER_ID = 4;
     private static final int RESPONSE_TIMEOUT_MS = 1_500;

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Checks at the end, for the jobs that were written after the cluster had recovered: no job that could be delivered
-/// waited for a second while a worker was idle (Q1), or was passed over for a job with a lower priority (Q5).
+/// Checks at the end, for the jobs that were written after the cluster had recovered: no job that could be
+/// delivered waited for a second while a worker was idle (Q1), or was passed over for a job with a lower priority
+/// (Q5).
 final class QueueLatencyCheck {
     private static final int MAX_IDLE_MS = 1_000;
 

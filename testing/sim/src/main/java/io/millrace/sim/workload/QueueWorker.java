@@ -115,8 +115,7 @@ final class QueueWorker {
     }
 
     /// The deliveries by partition and offset; empty where there is no record.
-    private Map<Integer, Map<Long, Optional<JobDelivery>>> deliveries(
-            ShareFetchResponseData response, long requestMs) {
+    private Map<Integer, Map<Long, Optional<JobDelivery>>> deliveries(ShareFetchResponseData response, long requestMs) {
         var all = new TreeMap<Integer, Map<Long, Optional<JobDelivery>>>();
         for (var topic : response.responses()) {
             for (var partition : topic.partitions()) {

@@ -9,8 +9,8 @@ import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// The heartbeats of a member of a share group, with which it learns its partitions of one topic. Runs on the client's
-/// event loop.
+/// The heartbeats of a member of a share group, with which it learns its partitions of one topic. Runs on the
+/// client's event loop.
 final class ShareMembership {
     private static final int HEARTBEAT = 1;
     private static final int JOIN_EPOCH = 0;

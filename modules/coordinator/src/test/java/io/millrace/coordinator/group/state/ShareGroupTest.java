@@ -66,7 +66,6 @@ class ShareGroupTest {
         return new ShareGroupHeartbeat(token, group, memberId, epoch, CLIENT, null, topics);
     }
 
-
     @Test
     void membersGetTheirNewPartitionsAtOnce() {
         assertEquals(Errors.NONE, anna.heartbeat(shard));
