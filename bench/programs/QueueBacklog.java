@@ -28,12 +28,15 @@ class QueueBacklog {
     /// @param key      of the record at an offset; null for none
     /// @param priority of the record at an offset
     /// @param failing  1 if the record at an offset fails, 2 if it waits behind such a record, else 0
-    private record Backlog(
-            String name, IntFunction<String> key, IntUnaryOperator priority, IntUnaryOperator failing) {}
+    private record Backlog(String name, IntFunction<String> key, IntUnaryOperator priority, IntUnaryOperator failing) {}
 
     private static final List<Backlog> BACKLOGS = List.of(
             new Backlog("each-its-own-key", i -> "key " + i, _ -> 0, _ -> 0),
-            new Backlog("half-behind-one-key", i -> i % 2 == 0 ? "hot" : "key " + i, _ -> 0, i -> i == 0 ? 1 : i % 2 == 0 ? 2 : 0),
+            new Backlog(
+                    "half-behind-one-key",
+                    i -> i % 2 == 0 ? "hot" : "key " + i,
+                    _ -> 0,
+                    i -> i == 0 ? 1 : i % 2 == 0 ? 2 : 0),
             new Backlog("ten-priorities", _ -> null, i -> i * 7 % 10, _ -> 0),
             new Backlog("keys-and-priorities", i -> "key " + i, i -> i * 7 % 10, _ -> 0),
             new Backlog("every-third-fails", _ -> null, _ -> 0, i -> i % 3 == 0 ? 1 : 0));
@@ -55,10 +58,16 @@ class QueueBacklog {
                 "share.order", backlog.key().apply(1) == null ? "none" : "key",
                 "share.priority", String.valueOf(backlog.priority().applyAsInt(1) != 0));
         var changes = new ArrayList<AlterConfigOp>();
-        settings.forEach((name, value) -> changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
+        settings.forEach((name, value) ->
+                changes.add(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET)));
         try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
-            admin.createTopics(List.of(new NewTopic(backlog.name(), 1, (short) 1))).all().get();
-            admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, backlog.name()), changes)).all().get();
+            admin.createTopics(List.of(new NewTopic(backlog.name(), 1, (short) 1)))
+                    .all()
+                    .get();
+            admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, backlog.name()), changes))
+                    .all()
+                    .get();
         }
     }
 
@@ -67,7 +76,9 @@ class QueueBacklog {
         try (var producer = new KafkaProducer<>(Map.of("bootstrap.servers", bootstrap), strings, strings)) {
             for (int i = 0; i < records; i++) {
                 var record = new ProducerRecord<>(backlog.name(), backlog.key().apply(i), VALUE);
-                record.headers().add("priority", new byte[] {(byte) ('0' + backlog.priority().applyAsInt(i))});
+                record.headers().add("priority", new byte[] {
+                    (byte) ('0' + backlog.priority().applyAsInt(i))
+                });
                 producer.send(record);
             }
         }
@@ -95,14 +106,20 @@ class QueueBacklog {
                 else longestMs = Math.max(longestMs, waitMs);
                 for (var record : polled) {
                     int offset = (int) record.offset();
-                    if (backlog.priority().applyAsInt(offset) > priority) throw new IllegalStateException("offset " + offset + " was passed over");
+                    if (backlog.priority().applyAsInt(offset) > priority)
+                        throw new IllegalStateException("offset " + offset + " was passed over");
                     priority = backlog.priority().applyAsInt(offset);
-                    consumer.acknowledge(record, backlog.failing().applyAsInt(offset) == 0 ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
+                    consumer.acknowledge(
+                            record,
+                            backlog.failing().applyAsInt(offset) == 0
+                                    ? AcknowledgeType.ACCEPT
+                                    : AcknowledgeType.RELEASE);
                 }
                 got += polled.count();
                 lastMs = System.currentTimeMillis();
             }
-            System.out.printf("{\"backlog\": \"%s\", \"first_ms\": %d, \"longest_wait_ms\": %d, \"records_per_second\": %d}%n",
+            System.out.printf(
+                    "{\"backlog\": \"%s\", \"first_ms\": %d, \"longest_wait_ms\": %d, \"records_per_second\": %d}%n",
                     backlog.name(), firstMs, longestMs, expected * 1_000L / (lastMs - startMs - firstMs + 1));
         }
     }
