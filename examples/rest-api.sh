@@ -105,6 +105,17 @@ request POST "$queue/accept" --data '{"receipts": ["'"$receipt"'"]}'
 request POST "$queue/reject" --data '{"receipts": []}'
 
 echo
+echo '# Create a queue with a topic of its own, change it, look at it, and delete it'
+request POST queues --data '{"name": "'"$group"'-mails", "retries": 5, "backoff_ms": 1000}'
+request PATCH "queues/$group-mails" --data '{"ttl_ms": 86400000}'
+request POST "topics/$group-mails/messages" --data '{"value": "a mail"}'
+request GET queues
+request GET "queues/$group-mails"
+request POST "queues/$group-mails/redrive" --data '{"dry_run": true}' || echo 'it has had no dead letter yet'
+request POST "queues/$group-mails/purge"
+request DELETE "queues/$group-mails"
+
+echo
 echo '# Show messages that applications could not process, send them back, and delete them'
 request POST topics --data '{"name": "dlq.'"$group"'"}'
 request GET dlq

@@ -17,6 +17,7 @@ import io.millrace.cli.dlq.DlqCommands;
 import io.millrace.cli.group.GroupCommands;
 import io.millrace.cli.logs.LogCommands;
 import io.millrace.cli.plan.Plan;
+import io.millrace.cli.queue.QueueCommands;
 import io.millrace.cli.quota.QuotaCommands;
 import io.millrace.cli.records.Consume;
 import io.millrace.cli.records.Produce;
@@ -96,6 +97,7 @@ public final class Main {
         commands.put("produce", Produce::new);
         commands.put("consume", Consume::new);
         commands.put("schema", SchemaCommands::new);
+        commands.put("queue", QueueCommands::new);
         commands.put("group", GroupCommands::new);
         commands.put("txn", TxnCommands::new);
         commands.put("dlq", DlqCommands::new);

@@ -19,6 +19,7 @@ public sealed interface Failure {
                         && code != Errors.UNKNOWN_TOPIC_ID
                         && code != Errors.THROTTLING_QUOTA_EXCEEDED;
             case TooManyWaiting _, TooManyKeys _, TooManyMembers _, NoMemory _, Stopping _ -> true;
+            case NoSuchQueue _, Conflict _, OutOfRange _ -> false;
             case NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
             case NoSuchPartition _, OffsetAfterEnd _, OtherKindOfGroup _, Fenced _, KeyReused _, Unconfirmed _ -> false;
         };
@@ -77,6 +78,24 @@ public sealed interface Failure {
             return "group %s exists, and is no share group".formatted(group);
         }
     }
+
+    /// No share group has the name.
+    record NoSuchQueue(String queue) implements Failure {
+        @Override
+        public String detail() {
+            return "queue %s does not exist".formatted(queue);
+        }
+    }
+
+    /// A change does not fit what exists.
+    ///
+    /// @param advice what the user can do
+    record Conflict(String detail, String advice) implements Failure {}
+
+    /// The cluster does not allow a value.
+    ///
+    /// @param advice what the user can do
+    record OutOfRange(String detail, String advice) implements Failure {}
 
     /// The lease of a receipt does not hold the message.
     record LockLost() implements Failure {

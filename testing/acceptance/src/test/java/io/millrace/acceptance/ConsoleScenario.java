@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -12,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +71,60 @@ class ConsoleScenario {
                         .asInt());
         assertEquals(
                 "Topics", browser.run("return document.title.split(' · ')[1]").asText());
+    }
+
+    @Test
+    void aQueueIsCreatedAndItsDelayedMessagesAndDeadLettersAreHandled(BrokerProcess broker) {
+        var queue = "console-queue-" + UUID.randomUUID();
+        var api = HttpApi.of(broker);
+        open(broker, "#/queues");
+        browser.clickText("Create a queue");
+        browser.type("dialog input[name=name]", queue);
+        browser.type("dialog input[name=retries]", "2");
+        browser.clickText("Create");
+        browser.awaitText(".content dl", "2 (3 deliveries in all)");
+
+        var value = new ObjectMapper().valueToTree(MARKUP).toString();
+        api.expect(201, "POST", "topics/" + queue + "/messages", """
+                {"key": %s, "value": %s}
+                {"value": %s, "headers": {"deliver-after": "1h"}}""".formatted(value, value, value));
+        var deadLetters = "topics/dlq." + queue;
+        api.expect(200, "PATCH", deadLetters, "{\"config\": {\"errors.deadletterqueue.group.enable\": false}}");
+        QueueCommandsScenario.work(api, queue, "reject");
+        open(broker, "#/groups/" + queue);
+        browser.awaitText(".stall", "its dead letters cannot be written");
+        open(broker, "#/queues/" + queue + "/delayed");
+        browser.awaitText(".stall", "Correct or delete the dead-letter topic");
+        api.expect(200, "PATCH", deadLetters, "{\"config\": {\"errors.deadletterqueue.group.enable\": true}}");
+        browser.awaitText("td[data-name=Value]", MARKUP);
+        browser.clickText("Purge delayed messages");
+        browser.clickText("Purge");
+        browser.awaitText("[data-state=delayed] dd", "0");
+
+        browser.clickText("Dead letters");
+        browser.awaitText("td[data-name=State]", "waiting");
+        browser.clickText("Read");
+        browser.awaitText("dialog pre", MARKUP);
+        assertEquals(
+                0,
+                browser.run("return document.querySelectorAll('#injected, main img, dialog img').length")
+                        .asInt());
+        browser.clickText("Close");
+        browser.clickText("Redrive");
+        browser.awaitText(".preview", "1 message would be sent");
+        assertEquals(
+                "group",
+                browser.run("return document.querySelector('select[name=to]').value")
+                        .asText());
+        browser.clickText("Send");
+        browser.awaitText("td[data-name=State]", "redriven");
+        QueueCommandsScenario.work(api, queue, "accept");
+        browser.clickText("Purge dead letters");
+        browser.awaitText(".preview", "1 dead letter would be deleted");
+        browser.clickText("Purge");
+        browser.awaitText(".empty", "No dead letters");
+        open(broker, "#/queues");
+        browser.awaitText("tbody", queue);
     }
 
     @Test

@@ -70,7 +70,33 @@ final class CopiedRecordsSteps {
         }
         aTenantRedrivesItsOwnDeadLetters();
         forgedHeadersNeedAConfirmation();
+        aTenantHasAQueueWithDeadLetters();
         copiesCountForTheDiskQuota();
+    }
+
+    /// The tenant may not create the dead-letter topic, and no ACL names it.
+    private void aTenantHasAQueueWithDeadLetters() {
+        gamma.expect(403, "POST", "queues", "{\"name\": \"jobs\"}");
+        var created = gamma.expect(201, "POST", "queues", "{\"name\": \"gamma.mails\", \"num_partitions\": 1}");
+        assertTrue(created.at("/warnings/0").asText().contains("with the first dead letter"), created::toString);
+        write(gamma, "gamma.mails", "");
+        QueueCommandsScenario.work(gamma, "gamma.mails", "reject");
+        Await.until(
+                "a dead letter",
+                () -> mayGet("dlq/dlq.gamma.mails")
+                        && !gamma.get("dlq/dlq.gamma.mails").get("dead_letters").isEmpty());
+        gamma.expect(200, "PATCH", "queues/gamma.mails", "{\"keep_dead_ms\": -1}");
+        assertEquals(
+                1,
+                gamma.expect(200, "POST", "queues/gamma.mails/redrive", "{}")
+                        .get("redriven")
+                        .asInt());
+        QueueCommandsScenario.work(gamma, "gamma.mails", "accept");
+
+        // the tenant may not see the topic of this group
+        var hidden = gamma.get("queues").at("/queues/0");
+        assertEquals("gamma.a", hidden.get("name").asText());
+        assertTrue(hidden.get("ready").isNull(), hidden::toString);
     }
 
     /// While the tenant may read `prices`.

@@ -111,9 +111,13 @@ public final class ErrorExplanation {
             case Failure.Fenced _ -> "what this one had committed is not sent again";
             case Failure.NotUpgraded _ -> "when all of them run the new release, type: millrace cluster upgrade";
             case Failure.TooManyGaps gaps -> gaps.advice();
+            case Failure.Conflict conflict -> conflict.advice();
+            case Failure.OutOfRange value -> value.advice();
+            case Failure.NoSuchQueue _ -> "see: millrace queue list";
             default -> null;
         };
-        return new CommandException(ExitCode.FAILED, messageOf(thrown), hint, thrown);
+        int exitCode = thrown.failure() instanceof Failure.NoSuchQueue ? ExitCode.NOT_FOUND : ExitCode.FAILED;
+        return new CommandException(exitCode, messageOf(thrown), hint, thrown);
     }
 
     /// Explains an exception of a command that does not talk to a cluster.

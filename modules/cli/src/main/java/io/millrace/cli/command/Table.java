@@ -45,7 +45,8 @@ public final class Table {
             rightAligned[c] = rows.stream().anyMatch(row -> row.get(column) instanceof Number)
                     && rows.stream()
                             .allMatch(row -> row.get(column) instanceof Number
-                                    || row.get(column).equals("-"));
+                                    || row.get(column).equals("-")
+                                    || row.get(column).equals("?"));
         }
         var head = formatRow(headings, widths, rightAligned);
         out.println(style ? BOLD + head + RESET : head);

@@ -3,13 +3,17 @@ package io.millrace.cli.group;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.NodeConnections;
 import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.GroupOffsets;
 import io.millrace.cli.query.GroupQueries;
 import io.millrace.cli.query.OffsetLookup;
 import io.millrace.cli.query.ShareGroupOffsets;
+import io.millrace.cli.query.StallOutput;
 import io.millrace.client.offset.OffsetBounds;
+import io.millrace.client.queue.QueueQueries;
+import io.millrace.client.queue.QueueStall;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +39,7 @@ import picocli.CommandLine.Parameters;
             "LAG: records that the group has yet to read; a dash if it is unknown. Deleted records do not count.",
             "TO OWN: the target assignment. A member gets these partitions once their current owners revoke them.",
             "JSON: {\"group\",\"state\",\"type\",\"assignor\",\"epoch\",\"assignmentEpoch\",\"coordinator\",\"totalLag\",",
+            "  \"stalls\":[{\"reason\",\"topic\",\"partitions\",\"cause\",\"advice\"}],",
             "  \"members\":[{\"member\",\"instance\",\"client\",\"host\",\"epoch\",\"partitions\":[{\"topic\",\"partition\"}],",
             "    \"target\":[{\"topic\",\"partition\"}]}],",
             "  \"offsets\":[{\"topic\",\"partition\",\"committed\",\"leaderEpoch\",\"metadata\",\"start\",\"end\",",
@@ -87,9 +92,16 @@ final class GroupDescribe extends AdminCommand {
         var group = GroupQueries.describe(admin, name);
         var members = new MemberTable(group);
         var rows = rows(admin, group.type(), members);
-        if (json) printJson(group, members, rows);
-        else printText(group, members, rows);
+        var stalls = group.type() == GroupType.SHARE ? stalls(admin) : List.<QueueStall>of();
+        if (json) printJson(group, members, rows, stalls);
+        else printText(group, members, rows, stalls);
         return ExitCode.OK;
+    }
+
+    private List<QueueStall> stalls(Admin admin) throws Exception {
+        try (var nodes = NodeConnections.of(admin)) {
+            return new QueueQueries(nodes).stalls(name);
+        }
     }
 
     private List<Row> rows(Admin admin, GroupType type, MemberTable members) throws Exception {
@@ -137,7 +149,8 @@ final class GroupDescribe extends AdminCommand {
         return total;
     }
 
-    private void printText(ConsumerGroupDescription group, MemberTable members, List<Row> rows) {
+    private void printText(
+            ConsumerGroupDescription group, MemberTable members, List<Row> rows, List<QueueStall> stalls) {
         var lag = totalLag(rows);
         out().println("group        " + name);
         out().println("state        " + GroupQueries.formatState(group));
@@ -147,6 +160,7 @@ final class GroupDescribe extends AdminCommand {
         out().println("coordinator  "
                 + (group.coordinator() == null ? "-" : group.coordinator().idString()));
         out().println("lag          " + (lag == null ? "-" : lag));
+        StallOutput.lines(stalls).forEach(out()::println);
         if (!members.isEmpty()) {
             out().println("");
             print(members.toTable());
@@ -176,18 +190,30 @@ final class GroupDescribe extends AdminCommand {
                   find its producer with: millrace txn producers %s --partition %d""".formatted(partition.topic(), partition.partition(), partition.topic(), partition.partition()));
     }
 
-    private void printJson(ConsumerGroupDescription group, MemberTable members, List<Row> rows) {
+    private void printJson(
+            ConsumerGroupDescription group, MemberTable members, List<Row> rows, List<QueueStall> stalls) {
         print(Json.object(
-                "group", name,
-                "state", GroupQueries.formatState(group),
-                "type", StateNames.format(group.type()),
-                "assignor", group.partitionAssignor(),
-                "epoch", group.groupEpoch().orElse(null),
-                "assignmentEpoch", group.targetAssignmentEpoch().orElse(null),
+                "group",
+                name,
+                "state",
+                GroupQueries.formatState(group),
+                "type",
+                StateNames.format(group.type()),
+                "assignor",
+                group.partitionAssignor(),
+                "epoch",
+                group.groupEpoch().orElse(null),
+                "assignmentEpoch",
+                group.targetAssignmentEpoch().orElse(null),
                 "coordinator",
-                        group.coordinator() == null ? null : group.coordinator().id(),
-                "totalLag", totalLag(rows),
-                "members", members.toJson(),
-                "offsets", rows.stream().map(Row::toJson).toList()));
+                group.coordinator() == null ? null : group.coordinator().id(),
+                "totalLag",
+                totalLag(rows),
+                "stalls",
+                StallOutput.toJson(stalls),
+                "members",
+                members.toJson(),
+                "offsets",
+                rows.stream().map(Row::toJson).toList()));
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.client.cluster;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
+import io.millrace.client.RequestSender;
 import io.millrace.config.ConfigSource;
 import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
@@ -36,6 +37,9 @@ public record Setting(String name, @Nullable String value, String source, String
     /// The source of a topic's own settings.
     public static final String TOPIC = "topic";
 
+    /// The source of a group's own settings.
+    public static final String GROUP = "group";
+
     private static final int DESCRIBE_CONFIGS = 4;
     private static final int INCREMENTAL_ALTER_CONFIGS = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -52,8 +56,14 @@ public record Setting(String name, @Nullable String value, String source, String
         return describe(kafka, node, ConfigResource.Kind.BROKER, Integer.toString(node), NodeRequests.TIMEOUT);
     }
 
+    /// The settings of a topic, a group or the node that is asked; empty if the client may not see them.
+    public static Optional<List<Setting>> of(RequestSender kafka, ConfigResource.Kind kind, String name)
+            throws IOException, InterruptedException {
+        return describe(kafka, kafka.nodeId(), kind, name, TIMEOUT);
+    }
+
     private static Optional<List<Setting>> describe(
-            KafkaSession kafka, int node, ConfigResource.Kind kind, String name, Duration timeout)
+            RequestSender kafka, int node, ConfigResource.Kind kind, String name, Duration timeout)
             throws IOException, InterruptedException {
         var request = new DescribeConfigsRequestData()
                 .setIncludeSynonyms(true)
@@ -81,7 +91,24 @@ public record Setting(String name, @Nullable String value, String source, String
     ///
     /// @param config null resets a setting to its default
     public static AlterConfigsResourceResponse alter(
-            KafkaSession kafka, ConfigResource.Kind kind, String name, Map<String, @Nullable String> config)
+            RequestSender kafka, ConfigResource.Kind kind, String name, Map<String, ? extends @Nullable String> config)
+            throws IOException, InterruptedException {
+        return change(kafka, kind, name, config, false);
+    }
+
+    /// What [#alter] would answer. Changes nothing.
+    public static AlterConfigsResourceResponse validate(
+            RequestSender kafka, ConfigResource.Kind kind, String name, Map<String, String> config)
+            throws IOException, InterruptedException {
+        return change(kafka, kind, name, config, true);
+    }
+
+    private static AlterConfigsResourceResponse change(
+            RequestSender kafka,
+            ConfigResource.Kind kind,
+            String name,
+            Map<String, ? extends @Nullable String> config,
+            boolean validateOnly)
             throws IOException, InterruptedException {
         var changes = new AlterableConfigCollection();
         config.forEach((setting, value) -> changes.add(new AlterableConfig()
@@ -93,6 +120,7 @@ public record Setting(String name, @Nullable String value, String source, String
                 .setResourceName(name)
                 .setConfigs(changes);
         var request = new IncrementalAlterConfigsRequestData()
+                .setValidateOnly(validateOnly)
                 .setResources(
                         new AlterConfigsResourceCollection(List.of(resource).iterator()));
         // a node changes only its own settings
@@ -129,7 +157,7 @@ public record Setting(String name, @Nullable String value, String source, String
                     case STARTUP -> "static";
                     case DEFAULT -> "default";
                     case CLIENT_METRICS -> "client-metrics";
-                    case GROUP -> "group";
+                    case GROUP -> GROUP;
                 })
                 .findFirst()
                 .orElse("unknown");

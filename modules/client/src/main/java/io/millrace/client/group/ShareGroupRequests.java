@@ -2,6 +2,7 @@ package io.millrace.client.group;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
 import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
@@ -32,7 +33,7 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Requests for one share group to its coordinator. Share groups have no committed offsets, but an offset in each
 /// partition before which all messages are finished.
-public record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordinator) {
+public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordinator) {
 
     private static final int DESCRIBE = 1;
 
@@ -49,7 +50,7 @@ public record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordin
 
     /// The group with its members; empty if there is no such share group.
     public Optional<GroupDescription> describe() throws IOException, InterruptedException {
-        if (!kafka.image().level().includes(ClusterLevel.SHARE_GROUPS)) return Optional.empty();
+        if (isBeforeShareGroups()) return Optional.empty();
         var response = coordinator.send(
                 kafka,
                 ApiKeys.SHARE_GROUP_DESCRIBE,
@@ -75,7 +76,7 @@ public record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordin
     /// How far the group is, by topic and partition, where it has begun. Empty if there is no such share group.
     public Map<String, Map<Integer, Progress>> progress() throws IOException, InterruptedException {
         var progress = new TreeMap<String, Map<Integer, Progress>>();
-        if (!kafka.image().level().includes(ClusterLevel.SHARE_GROUPS)) return progress;
+        if (isBeforeShareGroups()) return progress;
         var wanted = new DescribeShareGroupOffsetsRequestGroup()
                 .setGroupId(coordinator.group())
                 .setTopics(null);
@@ -163,5 +164,10 @@ public record ShareGroupRequests(KafkaSession kafka, CoordinatorRequests coordin
                         Errors.forCode(topic.errorCode()),
                         Optional.ofNullable(topic.errorMessage()),
                         "topic " + topic.topicName());
+    }
+
+    /// Only a client inside a node knows the feature level.
+    private boolean isBeforeShareGroups() {
+        return kafka instanceof KafkaSession session && !session.image().level().includes(ClusterLevel.SHARE_GROUPS);
     }
 }

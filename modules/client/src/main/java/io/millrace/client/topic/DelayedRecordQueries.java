@@ -2,6 +2,7 @@ package io.millrace.client.topic;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
 import io.millrace.model.access.Operation;
 import io.millrace.model.delay.DelayedAnswer;
 import io.millrace.model.delay.DelayedAnswer.Counted;
@@ -56,6 +57,13 @@ public final class DelayedRecordQueries {
                 (api, version, request) -> kafka.send(kafka.nodeId(), api, version, request, ApiMessage.class, TIMEOUT),
                 (topic, needed) -> TopicMetadata.refusal(
                         kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic, "topic " + topic, needed));
+    }
+
+    /// For a client that may be inside a node or not.
+    public static DelayedRecordQueries through(RequestSender kafka) {
+        if (kafka instanceof KafkaSession session) return of(session);
+        return over((api, version, request) ->
+                kafka.send(kafka.nodeId(), api, version, request, ApiMessage.class, TIMEOUT));
     }
 
     /// For a client with connections of its own.

@@ -2,6 +2,7 @@ package io.millrace.client.topic;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
+import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
@@ -173,8 +174,9 @@ public final class OffsetLookup {
         };
     }
 
-    private static List<ListOffsetsResponseData.ListOffsetsPartitionResponse> ask(
-            KafkaSession kafka,
+    /// Asks one leader, once. Each partition has an offset or an error.
+    public static List<ListOffsetsResponseData.ListOffsetsPartitionResponse> ask(
+            RequestSender kafka,
             int leader,
             String topic,
             List<Integer> partitions,

@@ -27,6 +27,7 @@ import io.millrace.http.rest.message.RecordDecoder;
 import io.millrace.http.rest.message.SearchRoute;
 import io.millrace.http.rest.metrics.MetricsRoutes;
 import io.millrace.http.rest.metrics.MetricsSources;
+import io.millrace.http.rest.queue.QueueRoutes;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestBodies;
 import io.millrace.http.rest.route.RestRequest;
@@ -118,6 +119,13 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("POST", "share-groups/{group}/receive", none, new ReceiveRoute(shares, decoder));
         for (var kind : AcknowledgeRoute.Kind.values())
             routes.add("POST", "share-groups/{group}/" + kind.path(), none, new AcknowledgeRoute(shares, kind));
+        routes.add("GET", "queues", none, QueueRoutes::list);
+        routes.add("POST", "queues", none, QueueRoutes::create);
+        routes.add("GET", "queues/{queue}", none, QueueRoutes::describe);
+        routes.add("PATCH", "queues/{queue}", none, QueueRoutes::change);
+        routes.add("DELETE", "queues/{queue}", Set.of("dry_run"), QueueRoutes::delete);
+        routes.add("POST", "queues/{queue}/purge", none, QueueRoutes::purge);
+        routes.add("POST", "queues/{queue}/redrive", none, QueueRoutes::redrive);
         routes.add("GET", "dlq", none, DeadLetterRoutes::topics);
         routes.add("GET", "dlq/{topic}", DeadLetterRoutes.PARAMETERS, DeadLetterRoutes::list);
         routes.add("POST", "dlq/{topic}/redrive", none, RedriveRoute::handle);

@@ -11,6 +11,8 @@ const PAGES = {
   '': () => import('./overview.js'),
   topics: () => import('./topics.js'),
   topic: () => import('./topic.js'),
+  queues: () => import('./queues.js'),
+  queue: () => import('./queue.js'),
   groups: () => import('./groups.js'),
   group: () => import('./group.js'),
   nodes: () => import('./nodes.js'),
@@ -37,7 +39,7 @@ function address() {
 
 async function show() {
   const {parts, query} = address();
-  const kind = parts.length > 1 && /^(topic|group)s$/.test(parts[0]) ? parts[0].slice(0, -1) : parts[0] || '';
+  const kind = parts.length > 1 && /^(topic|queue|group)s$/.test(parts[0]) ? parts[0].slice(0, -1) : parts[0] || '';
   const page = parts.slice(0, 2).join('/');
   const isSamePage = page === shown;
   shown = page;

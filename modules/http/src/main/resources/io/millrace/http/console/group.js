@@ -8,11 +8,13 @@ import {field, openDialog} from './dialog.js';
 import {note} from './note.js';
 import {problemText} from './problem.js';
 import {link} from './topics.js';
+import {stallList} from './queues.js';
 import {stateBadge, total} from './groups.js';
 
 export async function show(container, {parts, signal, fail}) {
   const name = parts[1];
   const summary = h('p', {class: 'summary'});
+  const stalls = h('div');
   let members = [];
   let offsets = [];
   const reader = offset => members.find(member => member.partitions[offset.topic]?.includes(offset.partition));
@@ -50,12 +52,13 @@ export async function show(container, {parts, signal, fail}) {
     replace(summary, stateBadge(group.state), ' ', [
       plural(members.length, 'member'), lag.records === null ? 'lag unknown' : `${plural(lag.records, 'message')} behind`, lag.seconds ? duration(lag.seconds) : '',
     ].filter(Boolean).join(' · '));
+    replace(stalls, stallList(group.stalls ?? []));
     partitions.update(offsets);
     people.update(members);
   };
   container.append(
     h('p', {class: 'path'}, h('a', {href: '#/groups'}, 'Consumer groups')),
-    h('div', {class: 'title'}, h('h1', null, name), summary),
+    h('div', {class: 'title'}, h('h1', null, name), summary), stalls,
     h('div', {class: 'toolbar'}, h('button', {type: 'button', click: () => reset(name, offsets, members, refresh)}, 'Reset offsets')),
     partitions.element, h('h2', null, 'Members'), people.element);
   await every(5, signal, refresh, fail);

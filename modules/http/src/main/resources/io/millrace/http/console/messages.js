@@ -213,7 +213,7 @@ function isoTime(ms) {
 }
 
 /// The begin of a text, in one line.
-function line(text, encoding) {
+export function line(text, encoding) {
   if (text === null) return h('i', null, 'none');
   if (encoding === 'base64') return h('i', null, `binary, ${count(size(text))} bytes`);
   if (text === '') return h('i', null, 'empty');
@@ -227,7 +227,8 @@ function size(base64) {
 /// Longer values are shown in parts, because browsers need long for them.
 const MAX_SHOWN = 100_000;
 
-function all(topic, message) {
+/// Everything about a message, as the content of an element.
+export function all(topic, message) {
   const isBinary = message.encoding === 'base64' && !message.shownValue;
   const contents = message.shownValue ?? message.value;
   const text = contents === null ? null : isBinary ? hex(contents) : prettyJson(contents);

@@ -4,6 +4,9 @@ import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupDescription.Member;
+import io.millrace.client.queue.QueueQueries;
+import io.millrace.client.queue.QueueStall;
+import io.millrace.http.rest.queue.QueueWriter;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
@@ -78,6 +81,9 @@ public final class GroupRoutes {
     public static RestResponse describe(RestRequest request) throws Problem, IOException, InterruptedException {
         var group = request.parameter("group");
         var description = GroupDescription.of(request.kafka(), group);
+        var stalls = description.type().equals("share")
+                ? new QueueQueries(request.kafka()).stalls(group)
+                : List.<QueueStall>of();
         return RestResponse.json(200, out -> {
             out.startObject()
                     .field("group_id", group)
@@ -85,7 +91,8 @@ public final class GroupRoutes {
                     .field("type", description.type())
                     .startArray("members");
             for (var member : description.members()) write(member, out);
-            out.endArray().endObject();
+            QueueWriter.writeStalls(stalls, out.endArray());
+            out.endObject();
         });
     }
 

@@ -1,0 +1,45 @@
+package io.millrace.cli.queue;
+
+import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.client.RequestSender;
+import io.millrace.client.queue.QueueChanges;
+import io.millrace.client.queue.QueueQueries;
+import io.millrace.client.queue.QueueSettings;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `millrace queue alter NAME`: changes the settings of a queue.
+@Command(
+        name = "alter",
+        description = "Change the settings of a queue.",
+        footer = {
+            "",
+            "What is not named stays as it is. Workers need no restart.",
+            "Example: millrace queue alter jobs --retries 8 --ttl forever",
+            "JSON: as of queue describe"
+        })
+final class QueueAlter extends QueueCommand {
+
+    @Mixin
+    private final QueueOptions options = new QueueOptions();
+
+    @Override
+    public void validate() throws CommandException {
+        if (options.settings().equals(QueueSettings.NONE))
+            throw CommandException.usage("say what to change, for example --retries 8");
+    }
+
+    @Override
+    int execute(RequestSender kafka) throws Exception {
+        QueueChanges.alter(kafka, name, options.settings());
+        var queue = new QueueQueries(kafka).describe(name);
+        if (json) {
+            print(QueueJson.description(queue, System.currentTimeMillis()));
+        } else {
+            out().println("changed queue " + name);
+            QueueText.settings(queue).forEach(out()::println);
+        }
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,18 @@
+package io.millrace.cli.queue;
+
+import picocli.CommandLine.Command;
+
+/// The command group `millrace queue`.
+@Command(
+        name = "queue",
+        description = "Create, inspect, change and delete queues.",
+        subcommands = {
+            QueueCreate.class,
+            QueueList.class,
+            QueueDescribe.class,
+            QueueAlter.class,
+            QueueRedrive.class,
+            QueuePurge.class,
+            QueueDelete.class
+        })
+public final class QueueCommands {}

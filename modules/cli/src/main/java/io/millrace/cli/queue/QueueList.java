@@ -1,0 +1,71 @@
+package io.millrace.cli.queue;
+
+import static io.millrace.cli.queue.QueueText.known;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.NodeConnections;
+import io.millrace.cli.command.Table;
+import io.millrace.client.queue.QueueDescription;
+import io.millrace.client.queue.QueueQueries;
+import io.millrace.json.Json;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+
+/// `millrace queue list`: shows all share groups with their records by state.
+@Command(
+        name = "list",
+        description = "List the queues, with their records by state.",
+        footer = {
+            "",
+            "Every share group is a queue. A question mark stands for a figure that is unknown.",
+            "JSON: {\"queues\":[{\"name\",\"topics\",\"ready\",\"inFlight\",\"retrying\",\"delayed\",\"dead\",",
+            "  \"oldestAgeMs\",\"workerCount\",\"stalls\"}],\"silentNodes\"}"
+        })
+final class QueueList extends AdminCommand {
+
+    @Override
+    public int execute(Admin admin) throws Exception {
+        QueueQueries.Listing listing;
+        try (var nodes = NodeConnections.of(admin)) {
+            listing = new QueueQueries(nodes).list();
+        }
+        long nowMs = System.currentTimeMillis();
+        var queues = listing.queues();
+        if (json)
+            print(Json.object(
+                    "queues",
+                    queues.stream()
+                            .map(queue -> QueueJson.summary(queue, nowMs))
+                            .toList(),
+                    "silentNodes",
+                    listing.silentNodes()));
+        else if (queues.isEmpty()) noteWithCommand("no queues; create one with: millrace queue create NAME");
+        else printText(queues, nowMs);
+        for (int node : listing.silentNodes())
+            note("node %d does not list its groups, so queues may be missing".formatted(node));
+        return ExitCode.OK;
+    }
+
+    private void printText(List<QueueDescription> queues, long nowMs) {
+        var table = new Table("QUEUE", "READY", "IN FLIGHT", "RETRYING", "DELAYED", "DEAD", "OLDEST", "WORKERS");
+        for (var queue : queues) {
+            var counts = queue.counts();
+            table.addRow(
+                    queue.name(),
+                    known(counts.ready()),
+                    known(counts.inFlight()),
+                    known(counts.retrying()),
+                    known(counts.delayed()),
+                    known(counts.dead()),
+                    QueueText.oldest(counts, nowMs),
+                    known(queue.workers() == null ? null : queue.workers().size()));
+        }
+        print(table);
+        for (var queue : queues)
+            for (var stall : queue.stalls())
+                noteWithCommand("%s is held up because %s; see: millrace queue describe %s"
+                        .formatted(queue.name(), stall.reason().cause(), queue.name()));
+    }
+}

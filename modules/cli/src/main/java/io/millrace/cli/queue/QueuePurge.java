@@ -1,0 +1,47 @@
+package io.millrace.cli.queue;
+
+import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.MissingRights;
+import io.millrace.client.RequestSender;
+import io.millrace.client.queue.QueueChanges;
+import io.millrace.json.Json;
+import io.millrace.model.access.Operation;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `millrace queue purge NAME`: drops all records that a queue has not finished.
+@Command(
+        name = "purge",
+        description = "Drop all records that a queue has not finished, and its delayed records.",
+        footer = {
+            "",
+            "Asks for confirmation; scripts use --yes. Dead letters stay; see dlq purge.",
+            "In a topic that is not the queue's alone, the records are only skipped: stop the workers first.",
+            "JSON: {\"name\",\"purged\",\"purgedDelayed\"}"
+        })
+final class QueuePurge extends QueueCommand {
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Override
+    int execute(RequestSender kafka) throws Exception {
+        confirmation.require(context(), "Drop all records of queue %s? No worker will get them.".formatted(name));
+        var purged = QueueChanges.purge(kafka, name);
+        if (json) {
+            print(Json.object("name", name, "purged", purged.records(), "purgedDelayed", purged.delayed()));
+        } else {
+            var records = purged.records() == null ? "all records" : CountFormat.format(purged.records(), "record");
+            out().println("purged %s and %s of %s"
+                    .formatted(records, CountFormat.format(purged.delayed(), "delayed record"), name));
+        }
+        return ExitCode.OK;
+    }
+
+    @Override
+    protected MissingRights missingRights() {
+        return new MissingRights(Operation.DELETE, name);
+    }
+}

@@ -1,0 +1,65 @@
+package io.millrace.client.queue;
+
+import io.millrace.client.RequestSender;
+import io.millrace.client.UnansweredException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// The groups of all nodes that the client may see.
+///
+/// @param types       such as `share` or `classic`, by group
+/// @param silentNodes the nodes whose groups are missing, since they do not respond or still load them
+record GroupListing(SortedMap<String, String> types, List<Integer> silentNodes) {
+
+    private static final String SHARE = "share";
+    private static final int METADATA = 12;
+    private static final int LIST_GROUPS = 5;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    static GroupListing read(RequestSender kafka) throws IOException, InterruptedException {
+        var noTopics = new MetadataRequestData().setTopics(List.of());
+        var nodes = kafka.send(
+                        kafka.nodeId(), ApiKeys.METADATA, METADATA, noTopics, MetadataResponseData.class, TIMEOUT)
+                .brokers();
+        var types = new TreeMap<String, String>();
+        var silent = new ArrayList<Integer>();
+        for (var node : nodes) {
+            try {
+                var response = kafka.send(
+                        node.nodeId(),
+                        ApiKeys.LIST_GROUPS,
+                        LIST_GROUPS,
+                        new ListGroupsRequestData(),
+                        ListGroupsResponseData.class,
+                        TIMEOUT);
+                if (response.errorCode() != Errors.NONE.code()) silent.add(node.nodeId());
+                for (var group : response.groups())
+                    types.put(group.groupId(), group.groupType().toLowerCase(Locale.ROOT));
+            } catch (UnansweredException _) {
+                silent.add(node.nodeId());
+            }
+        }
+        return new GroupListing(types, silent);
+    }
+
+    List<String> shareGroups() {
+        return types.keySet().stream()
+                .filter(group -> SHARE.equals(types.get(group)))
+                .toList();
+    }
+
+    boolean isOfOtherType(String group) {
+        return !types.getOrDefault(group, SHARE).equals(SHARE);
+    }
+}

@@ -1,0 +1,34 @@
+package io.millrace.client.queue;
+
+import io.millrace.client.group.GroupDescription;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A queue as it is now.
+///
+/// @param deadLetterTopic null if the queue has none, or it is unknown. It may be created with the first dead letter
+/// @param workers         null if they are unknown. A node is one worker for all its clients of HTTP
+/// @param partitions      of all topics that the queue reads
+public record QueueDescription(
+        String name,
+        @Nullable String deadLetterTopic,
+        QueueSettings settings,
+        @Nullable List<GroupDescription.Member> workers,
+        List<QueuePartition> partitions,
+        QueueCounts counts) {
+
+    /// A queue of which only the name is known.
+    static QueueDescription unknown(String name) {
+        return new QueueDescription(
+                name, null, QueueSettings.NONE, null, List.of(), QueueCounts.of(List.of(), null, null));
+    }
+
+    /// The topics and views that the queue reads.
+    public List<String> topics() {
+        return partitions.stream().map(QueuePartition::topic).distinct().toList();
+    }
+
+    public List<QueueStall> stalls() {
+        return QueueStall.of(partitions);
+    }
+}

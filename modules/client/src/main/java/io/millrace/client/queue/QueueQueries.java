@@ -1,0 +1,157 @@
+package io.millrace.client.queue;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.RequestSender;
+import io.millrace.client.UnansweredException;
+import io.millrace.client.deadletter.DeadLetterCount;
+import io.millrace.client.deadletter.RedriveProgress;
+import io.millrace.client.group.CoordinatorRequests;
+import io.millrace.client.topic.DelayedRecordQueries;
+import io.millrace.client.topic.OffsetLookup;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Lists and describes queues. Every share group is a queue.
+///
+/// A figure that the client may not see, or that a node does not tell, is unknown and fails nothing. An instance
+/// serves one command or request: it does not wait again for what has not responded.
+public final class QueueQueries {
+
+    private static final Logger LOG = LoggerFactory.getLogger(QueueQueries.class);
+
+    /// After this time, the remaining queues of a list have only their names.
+    private static final Duration MAX_LIST_TIME = Duration.ofSeconds(30);
+
+    /// @param silentNodes the nodes whose queues are missing
+    public record Listing(List<QueueDescription> queues, List<Integer> silentNodes) {}
+
+    private final RequestSender kafka;
+    private final Set<Integer> silentNodes = new HashSet<>();
+    private boolean areDelaysAvailable = true;
+
+    public QueueQueries(RequestSender kafka) {
+        this.kafka = kafka;
+    }
+
+    /// The queues that the client may see, by name.
+    public Listing list() throws IOException, InterruptedException {
+        var groups = GroupListing.read(kafka);
+        long deadlineNs = System.nanoTime() + MAX_LIST_TIME.toNanos();
+        var queues = new ArrayList<QueueDescription>();
+        for (var name : groups.shareGroups()) {
+            try {
+                queues.add(System.nanoTime() - deadlineNs < 0 ? describe(name) : QueueDescription.unknown(name));
+            } catch (ClientException | UnansweredException e) {
+                LOG.debug("queue {} is not described", name, e);
+                queues.add(QueueDescription.unknown(name));
+            }
+        }
+        return new Listing(queues, groups.silentNodes());
+    }
+
+    /// @throws ClientException if there is no such queue, or the client may not describe its group
+    public QueueDescription describe(String name) throws IOException, InterruptedException {
+        var parts = QueueParts.require(kafka, name);
+        var topics = new ArrayList<ResourceConfig>();
+        for (var topic : parts.topics()) topics.add(ResourceConfig.ofTopic(kafka, topic));
+        var deadLetters = parts.deadLetterTopic().orElse(null);
+        var settings = QueueSettings.of(
+                parts.config(),
+                topics.size() == 1 ? sourceOf(topics.getFirst()) : ResourceConfig.NONE,
+                deadLetters == null ? ResourceConfig.NONE : ResourceConfig.ofTopic(kafka, deadLetters));
+        var partitions = partitions(parts);
+        var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts));
+        return new QueueDescription(name, deadLetters, settings, parts.workers(), partitions, counts);
+    }
+
+    private ResourceConfig sourceOf(ResourceConfig topic) throws IOException, InterruptedException {
+        return topic.source().equals(topic.name()) ? topic : ResourceConfig.ofTopic(kafka, topic.source());
+    }
+
+    /// What holds a share group up.
+    public List<QueueStall> stalls(String group) throws IOException, InterruptedException {
+        return QueueStall.of(partitions(QueueParts.find(kafka, group)));
+    }
+
+    /// The name of the topic with the dead letters of a queue.
+    ///
+    /// @throws ClientException if there is no such topic
+    public String deadLetterTopic(String name) throws IOException, InterruptedException {
+        var topic = QueueParts.require(kafka, name).deadLetterTopic().orElse(null);
+        if (topic != null && !QueueTopic.find(kafka, topic).isMissing()) return topic;
+        throw new ClientException(new Failure.Conflict(
+                "queue %s has no dead-letter topic".formatted(name),
+                topic == null
+                        ? "the setting errors.deadletterqueue.topic.name of its group turns it off"
+                        : topic + " is created with the first dead letter"));
+    }
+
+    List<QueuePartition> partitions(QueueParts parts) throws IOException, InterruptedException {
+        var partitions = new ArrayList<QueuePartition>();
+        for (var topic : parts.topics())
+            partitions.addAll(QueuePartition.ask(kafka, parts.name(), QueueTopic.find(kafka, topic), silentNodes));
+        return partitions;
+    }
+
+    /// Nobody counts which delayed records a view will show, so that is known only if its source has none.
+    private @Nullable Long countDelayed(List<ResourceConfig> topics) throws IOException, InterruptedException {
+        if (topics.isEmpty() || !areDelaysAvailable) return null;
+        long sum = 0;
+        try {
+            for (var topic : topics) {
+                long records = DelayedRecordQueries.through(kafka)
+                        .count(topic.source(), Uuid.ZERO_UUID)
+                        .records();
+                if (records > 0 && !topic.source().equals(topic.name())) return null;
+                sum += records;
+            }
+            return sum;
+        } catch (ClientException | UnansweredException e) {
+            LOG.debug("delayed records are not counted", e);
+            areDelaysAvailable =
+                    e instanceof ClientException refused && !refused.failure().isTemporary();
+            return null;
+        }
+    }
+
+    private @Nullable Long countDeadLetters(QueueParts parts) throws IOException, InterruptedException {
+        var name = parts.deadLetterTopic().orElse(null);
+        if (name == null) return 0L;
+        var topic = QueueTopic.find(kafka, name);
+        if (topic.isMissing() && parts.config().isKnown()) return 0L;
+        if (!Collections.disjoint(silentNodes, topic.leaders().values())) return null;
+        try {
+            var firsts = topic.offsets(kafka, OffsetLookup.EARLIEST);
+            var ends = topic.offsets(kafka, OffsetLookup.LATEST);
+            return firsts.equals(ends)
+                    ? Long.valueOf(0)
+                    : DeadLetterCount.of(firsts, ends, redriven(topic)).waiting();
+        } catch (ClientException | UnansweredException e) {
+            LOG.debug("the dead letters in {} are not counted", name, e);
+            return null;
+        }
+    }
+
+    private Map<Integer, RedriveProgress> redriven(QueueTopic topic) throws IOException, InterruptedException {
+        var committed = new CoordinatorRequests(RedriveProgress.groupOf(topic.name()))
+                .committed(kafka, Map.of(topic.name(), topic.leaders().keySet()), false);
+        var progress = new TreeMap<Integer, RedriveProgress>();
+        committed
+                .getOrDefault(topic.name(), Map.of())
+                .forEach((partition, offset) ->
+                        progress.put(partition, RedriveProgress.of(offset.offset(), offset.metadata())));
+        return progress;
+    }
+}

@@ -1,0 +1,26 @@
+package io.millrace.client.queue;
+
+import io.millrace.model.DeliveryStall;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What holds a queue up, and in which partitions of a topic.
+public record QueueStall(DeliveryStall reason, String topic, List<Integer> partitions) {
+
+    /// One for each reason and topic.
+    public static List<QueueStall> of(List<QueuePartition> partitions) {
+        var found = new LinkedHashMap<Map.Entry<DeliveryStall, String>, List<Integer>>();
+        for (var each : partitions) {
+            var reason = each.counts() == null ? null : each.counts().stall();
+            if (reason != null)
+                found.computeIfAbsent(Map.entry(reason, each.topic()), _ -> new ArrayList<>())
+                        .add(each.partition());
+        }
+        return found.entrySet().stream()
+                .map(each ->
+                        new QueueStall(each.getKey().getKey(), each.getKey().getValue(), each.getValue()))
+                .toList();
+    }
+}

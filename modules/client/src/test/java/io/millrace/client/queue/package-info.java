@@ -1,0 +1,5 @@
+/// Tests of `client.queue`.
+@NullMarked
+package io.millrace.client.queue;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,110 @@
+package io.millrace.http.rest.queue;
+
+import io.millrace.client.queue.QueueChanges;
+import io.millrace.client.queue.QueueCreation;
+import io.millrace.client.queue.QueueDeletion;
+import io.millrace.client.queue.QueueQueries;
+import io.millrace.http.rest.deadletter.RedriveRoute;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RestRequest;
+import io.millrace.http.rest.route.RestResponse;
+import io.millrace.http.rest.route.RouteTable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// `/api/v1/queues`: lists, creates, changes, purges and deletes queues, and sends their dead letters back.
+public final class QueueRoutes {
+
+    private QueueRoutes() {}
+
+    /// `GET queues`: all share groups, with their messages by state.
+    public static RestResponse list(RestRequest request) throws IOException, InterruptedException {
+        var listing = new QueueQueries(request.kafka()).list();
+        long nowMs = System.currentTimeMillis();
+        return RestResponse.json(200, out -> {
+            out.startObject().startArray("queues");
+            for (var queue : listing.queues()) {
+                QueueWriter.writeSummary(queue, nowMs, out.startObject());
+                out.endObject();
+            }
+            out.endArray().field("silent_nodes", listing.silentNodes()).endObject();
+        });
+    }
+
+    /// `POST queues`: 201 for a new queue, 200 if it existed with these settings.
+    public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
+        var wanted = QueueBodies.parseNew(request.body().array());
+        var result = QueueCreation.create(request.kafka(), wanted);
+        return described(request, wanted.name(), result.isNew() ? 201 : 200, result.warnings())
+                .with("Location", RouteTable.PATH + "queues/" + wanted.name());
+    }
+
+    /// `GET queues/{queue}`
+    public static RestResponse describe(RestRequest request) throws IOException, InterruptedException {
+        return described(request, request.parameter("queue"), 200, List.of());
+    }
+
+    /// `PATCH queues/{queue}`
+    public static RestResponse change(RestRequest request) throws Problem, IOException, InterruptedException {
+        QueueChanges.alter(
+                request.kafka(),
+                request.parameter("queue"),
+                QueueBodies.parseChange(request.body().array()));
+        return describe(request);
+    }
+
+    private static RestResponse described(RestRequest request, String name, int status, List<String> warnings)
+            throws IOException, InterruptedException {
+        var queue = new QueueQueries(request.kafka()).describe(name);
+        return RestResponse.json(status, out -> {
+            QueueWriter.writeDescription(queue, System.currentTimeMillis(), out.startObject());
+            if (!warnings.isEmpty()) QueueWriter.writeTexts(warnings, out.startArray("warnings"));
+            out.endObject();
+        });
+    }
+
+    /// `DELETE queues/{queue}`
+    public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
+        var name = request.parameter("queue");
+        boolean isPreview = request.flag("dry_run", false);
+        var deletion = QueueDeletion.prepare(request.kafka(), name);
+        if (!isPreview) deletion.run();
+        return RestResponse.json(200, out -> {
+            out.startObject().field("name", name).field("dry_run", isPreview);
+            QueueWriter.writeTexts(deletion.deletedTopics(), out.startArray("deleted_topics"));
+            QueueWriter.writeTexts(deletion.keptTopics(), out.startArray("kept_topics"));
+            out.endObject();
+        });
+    }
+
+    /// `POST queues/{queue}/purge`
+    public static RestResponse purge(RestRequest request) throws Problem, IOException, InterruptedException {
+        var name = request.parameter("queue");
+        QueueBodies.requireNoFields(request.body().array());
+        var purged = QueueChanges.purge(request.kafka(), name);
+        return RestResponse.json(
+                200,
+                out -> out.startObject()
+                        .field("name", name)
+                        .optionalField("purged", Optional.ofNullable(purged.records()))
+                        .field("purged_delayed", purged.delayed())
+                        .endObject());
+    }
+
+    /// `POST queues/{queue}/redrive`: a redrive of the queue's dead letters, by default to the queue alone.
+    public static RestResponse redrive(RestRequest request) throws Problem, IOException, InterruptedException {
+        var name = request.parameter("queue");
+        var body = QueueBodies.toRedrive(request.body().array(), name);
+        var topic = new QueueQueries(request.kafka()).deadLetterTopic(name);
+        return RedriveRoute.handle(new RestRequest(
+                request.kafka(),
+                Map.of("topic", topic),
+                Map.of(),
+                request.headers(),
+                ByteBuffer.wrap(body),
+                request.watchClient()));
+    }
+}

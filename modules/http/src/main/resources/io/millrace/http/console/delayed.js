@@ -1,0 +1,55 @@
+// The delayed messages of a queue that wait, and their purge.
+
+import {h, replace} from './dom.js';
+import {get, path, send} from './api.js';
+import {Table} from './table.js';
+import {plural, time} from './format.js';
+import {openDialog} from './dialog.js';
+import {note} from './note.js';
+import {problemText} from './problem.js';
+import {line} from './messages.js';
+
+const MAX_SHOWN = 100;
+
+/// A tab of queue.js.
+export function delayedTab(content, {signal, refresh}) {
+  const toolbar = h('div', {class: 'toolbar'});
+  const status = h('div', {class: 'status', role: 'status'});
+  const table = new Table({
+    label: 'Delayed messages',
+    key: message => message.place,
+    empty: 'No delayed messages wait.',
+    columns: [
+      {name: 'Due', sort: message => message.due, cell: message => time(message.due)},
+      {name: 'Topic', wide: true, cell: message => message.topic},
+      {name: 'Key', cell: message => message.omitted ? '' : line(message.key, message.key_encoding)},
+      {name: 'Value', cell: message => message.omitted ? h('i', null, 'too large to show') : line(message.value, message.encoding)},
+    ],
+  });
+  content.append(toolbar, table.element, status);
+  return async ({topics}) => {
+    const pages = await Promise.all(topics.map(topic =>
+      get(path`topics/${topic}/delayed/messages`, {max: MAX_SHOWN}, signal).catch(problem => ({topic, problem, messages: []}))));
+    if (signal.aborted) return;
+    table.update(pages.flatMap(({topic, messages}) => messages.map((message, i) => ({...message, topic, place: `${topic}/${i}`}))));
+    table.element.hidden = pages.every(page => page.problem);
+    replace(status, pages.map(page => page.problem ? h('div', {class: 'error'}, problemText(page.problem))
+      : page.next && h('p', null, `These are the first that are due in ${page.topic}. More wait behind them.`)));
+    replace(toolbar, pages.filter(page => page.messages.length).map(({topic}) =>
+      h('button', {type: 'button', 'data-topic': topic, click: () => purge(topic, refresh)}, topics.length > 1 ? `Purge those of ${topic}` : 'Purge delayed messages')));
+  };
+}
+
+function purge(topic, onPurged) {
+  openDialog({
+    title: `Purge the delayed messages of ${topic}`,
+    action: 'Purge',
+    dangerous: true,
+    content: h('p', null, 'No group that reads the topic will get them. They are lost permanently.'),
+    submit: async () => {
+      const result = await send('DELETE', path`topics/${topic}/delayed`);
+      note(`Purged ${plural(result.deleted_messages, 'delayed message')}`);
+      await onPurged();
+    },
+  });
+}

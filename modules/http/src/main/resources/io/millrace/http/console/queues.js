@@ -1,0 +1,90 @@
+// The queues, with their messages by state.
+
+import {h, every, replace} from './dom.js';
+import {get, send} from './api.js';
+import {Table} from './table.js';
+import {count, duration} from './format.js';
+import {openDialog, field} from './dialog.js';
+import {note} from './note.js';
+
+/// The states of messages, by their fields.
+export const STATES = {ready: 'Ready', in_flight: 'In flight', retrying: 'Retrying', delayed: 'Delayed', dead: 'Dead'};
+
+export async function show(container, {signal, fail}) {
+  const search = h('input', {type: 'search', placeholder: 'Filter by name', 'aria-label': 'Filter by name'});
+  const missing = h('div', {class: 'error', role: 'alert'});
+  let queues = [];
+  const table = new Table({
+    label: 'Queues',
+    key: queue => queue.name,
+    empty: 'No queues. Create one, or read a topic as a member of a share group.',
+    columns: [
+      {name: 'Queue', sort: queue => queue.name, cell: queue => [
+        h('a', {href: queueLink(queue.name)}, queue.name), ' ', queue.stalls.length > 0 && h('span', {class: 'badge bad'}, 'held up')]},
+      ...Object.entries(STATES).map(([state, name]) =>
+        ({name, number: true, wide: state === 'retrying' || state === 'delayed', sort: queue => queue[state], cell: queue => figure(queue[state])})),
+      {name: 'Oldest', number: true, sort: queue => queue.oldest_age_ms, cell: oldest},
+      {name: 'Workers', number: true, wide: true, sort: queue => queue.worker_count, cell: queue => figure(queue.worker_count)},
+    ],
+  });
+  const update = () => table.update(queues.filter(queue => queue.name.toLowerCase().includes(search.value.trim().toLowerCase())));
+  search.addEventListener('input', update);
+  container.append(
+    h('div', {class: 'title'}, h('h1', null, 'Queues'), h('button', {type: 'button', class: 'primary', click: createQueue}, 'Create a queue')),
+    missing, h('div', {class: 'filters'}, search), table.element);
+  await every(5, signal, async () => {
+    const listing = await get('queues', {}, signal);
+    queues = listing.queues;
+    replace(missing, listing.silent_nodes.map(node => h('p', null, `Node ${node} does not list its groups, so queues may be missing.`)));
+    update();
+  }, fail);
+}
+
+export function queueLink(queue, page = '') {
+  return `#/queues/${encodeURIComponent(queue)}${page && '/' + page}`;
+}
+
+/// A number that may be unknown.
+export function figure(number) {
+  return number === null ? h('span', {title: 'unknown: you may not see it, or a node does not tell it'}, '?') : count(number);
+}
+
+/// The age of the oldest unfinished message of a queue or a partition.
+export function oldest(counts) {
+  if (counts.oldest_age_ms !== null) return duration(counts.oldest_age_ms / 1000);
+  return [counts.ready, counts.in_flight, counts.retrying].every(number => number === 0) ? '–' : figure(null);
+}
+
+/// What holds a share group up, and what to do.
+export function stallList(stalls) {
+  return stalls.map(stall => h('div', {class: 'problem stall'},
+    h('strong', null, `Held up in ${stall.topic}, ${stall.partitions.length === 1 ? 'partition' : 'partitions'} ${stall.partitions.join(', ')}: ${stall.cause}`),
+    h('p', null, stall.advice)));
+}
+
+function createQueue() {
+  const number = (name, attributes) => h('input', {name, type: 'number', ...attributes});
+  const select = (name, options) => h('select', {name}, options.map(([value, text]) => h('option', {value}, text)));
+  openDialog({
+    title: 'Create a queue',
+    action: 'Create',
+    content: [
+      field('Name', h('input', {name: 'name', required: true, maxlength: 249, autocomplete: 'off', autofocus: true}), 'Letters, digits, dots, - and _'),
+      field('Retries', number('retries', {min: 1, placeholder: 'default'}), 'After the first delivery. Then a message becomes a dead letter'),
+      field('Seconds before the first retry', number('backoff', {min: 0, step: 'any', placeholder: '1'}), 'The pause doubles with each retry'),
+      field('Order', select('order', [['none', 'any'], ['key', 'one message of a key at a time']])),
+      field('Deliver messages for', select('ttl', [['', 'ever'], [60_000, 'a minute'], [3_600_000, 'an hour'], [86_400_000, 'a day'], [604_800_000, 'a week']])),
+      field('Partitions', number('partitions', {min: 1, placeholder: 'default'})),
+      h('label', null, h('input', {name: 'priority', type: 'checkbox'}), ' Messages with a higher number in the header priority come first'),
+    ],
+    submit: async values => {
+      const given = (text, factor = 1) => text === '' ? null : Math.round(Number(text) * factor);
+      const {warnings = []} = await send('POST', 'queues', {body: {
+        name: values.name, retries: given(values.retries), backoff_ms: given(values.backoff, 1000), order: values.order,
+        ttl_ms: given(values.ttl), num_partitions: given(values.partitions), priority: 'priority' in values,
+      }});
+      [`Created ${values.name}`, ...warnings].forEach(note);
+      location.hash = queueLink(values.name);
+    },
+  });
+}
