@@ -6,7 +6,6 @@ import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueStall;
-import io.millrace.http.rest.queue.QueueWriter;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
@@ -91,7 +90,7 @@ public final class GroupRoutes {
                     .field("type", description.type())
                     .startArray("members");
             for (var member : description.members()) write(member, out);
-            QueueWriter.writeStalls(stalls, out.endArray());
+            StallWriter.write(stalls, out.endArray());
             out.endObject();
         });
     }

@@ -4,14 +4,14 @@ import io.millrace.client.group.GroupDescription;
 import io.millrace.client.queue.QueueCounts;
 import io.millrace.client.queue.QueueDescription;
 import io.millrace.client.queue.QueueSettings;
-import io.millrace.client.queue.QueueStall;
+import io.millrace.http.rest.group.StallWriter;
 import io.millrace.json.JsonOutput;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
 /// Writes queues as fields of an object that the caller has begun. What is unknown is null.
-public final class QueueWriter {
+final class QueueWriter {
 
     private QueueWriter() {}
 
@@ -23,7 +23,7 @@ public final class QueueWriter {
                 .optionalField("dead", Optional.ofNullable(counts.dead()))
                 .optionalField(
                         "worker_count", Optional.ofNullable(queue.workers()).map(List::size));
-        writeStalls(queue.stalls(), out);
+        StallWriter.write(queue.stalls(), out);
     }
 
     static void writeDescription(QueueDescription queue, long nowMs, JsonOutput out) {
@@ -43,20 +43,6 @@ public final class QueueWriter {
             writeCounts(partition.totals(), nowMs, out);
             out.endObject();
         }
-        out.endArray();
-    }
-
-    /// Writes the field `stalls`, which the description of a group has too.
-    public static void writeStalls(List<QueueStall> stalls, JsonOutput out) {
-        out.startArray("stalls");
-        for (var stall : stalls)
-            out.startObject()
-                    .field("reason", stall.reason().label())
-                    .field("topic", stall.topic())
-                    .field("partitions", stall.partitions())
-                    .field("cause", stall.reason().cause())
-                    .field("advice", stall.reason().advice())
-                    .endObject();
         out.endArray();
     }
 
