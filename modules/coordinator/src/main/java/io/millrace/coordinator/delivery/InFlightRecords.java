@@ -50,9 +50,6 @@ public final class InFlightRecords {
     /// No lock expires before it.
     private long nextExpiryMs = Long.MAX_VALUE;
 
-    /// No pause ends before it.
-    private long nextRetryMs = Long.MAX_VALUE;
-
     /// The records that have ended without success since the last [#takeDeadCount].
     private long newDeadCount;
 
@@ -80,7 +77,6 @@ public final class InFlightRecords {
             var status = DeliveryStatus.of(batch, now);
             if (batch.state().isFinal() || first >= batch.offsets().end() || status.equals(Ready.NEW)) continue;
             runs.set(first, batch.offsets().end(), status, false);
-            noteTime(status);
         }
     }
 
@@ -171,9 +167,7 @@ public final class InFlightRecords {
     /// The first consecutive records from `first` on that can be delivered again; null if there are none.
     @Nullable
     RecordRun findRetry(long first) {
-        return !hasRetries()
-                ? null
-                : runs.find(first, endOffset(), status -> status instanceof Ready(int count) && count > 0);
+        return runs.findRetry(first);
     }
 
     /// The first consecutive records between `first` and `to` that can be delivered, in the same state; null if
@@ -196,7 +190,7 @@ public final class InFlightRecords {
         forEach(first, to, status -> status instanceof Ready, run -> {
             var status = new Acquired(run.status().deliveryCount() + 1, member, untilMs);
             runs.set(run.first(), run.end(), status, false);
-            noteTime(status);
+            noteLock(status);
         });
         observer.onUnavailable(first, to);
     }
@@ -272,7 +266,7 @@ public final class InFlightRecords {
             case RENEW -> {
                 var renewed = new Acquired(run.status().deliveryCount(), member, nowMs + limits.lockDurationMs());
                 runs.set(run.first(), run.end(), renewed, false);
-                noteTime(renewed);
+                noteLock(renewed);
             }
         }
     }
@@ -297,7 +291,6 @@ public final class InFlightRecords {
     private void change(RecordRun run, DeliveryStatus status, boolean isUrgent) {
         runs.set(run.first(), run.end(), status, true);
         changes.onChanged(run.first(), run.end(), isUrgent);
-        noteTime(status);
         if (status instanceof Dead) observer.onEnded(run.first(), run.end());
         else if (status instanceof Ready) observer.onAvailable(run.first(), run.end());
     }
@@ -308,9 +301,8 @@ public final class InFlightRecords {
         observer.onEnded(first, to);
     }
 
-    private void noteTime(DeliveryStatus status) {
-        if (status instanceof Acquired acquired) nextExpiryMs = Math.min(nextExpiryMs, acquired.untilMs());
-        if (status instanceof Paused paused) nextRetryMs = Math.min(nextRetryMs, paused.untilMs());
+    private void noteLock(Acquired acquired) {
+        nextExpiryMs = Math.min(nextExpiryMs, acquired.untilMs());
     }
 
     /// Runs `action`, which may change them, for all consecutive records in a wanted state.
@@ -364,7 +356,7 @@ public final class InFlightRecords {
             for (var run : List.copyOf(runs.all())) {
                 if (!(run.status() instanceof Acquired acquired)) continue;
                 if (acquired.untilMs() <= nowMs) release(run, limits.backoff(), limits, nowMs);
-                else noteTime(acquired);
+                else noteLock(acquired);
             }
         }
         endPauses(nowMs);
@@ -373,18 +365,15 @@ public final class InFlightRecords {
 
     /// Makes the records available whose pause is over.
     void endPauses(long nowMs) {
-        if (nextRetryMs > nowMs) return;
-        nextRetryMs = Long.MAX_VALUE;
-        for (var run : List.copyOf(runs.all())) {
-            if (!(run.status() instanceof Paused(int deliveries, long untilMs))) continue;
-            if (untilMs <= nowMs) change(run, new Ready(deliveries), false);
-            else noteTime(run.status());
+        while (runs.pausedCount() > 0 && runs.nextPauseEndMs() <= nowMs) {
+            var run = runs.nextPaused();
+            change(run, new Ready(run.status().deliveryCount()), false);
         }
     }
 
     /// No lock expires and no pause ends before this time; `Long.MAX_VALUE` if nothing changes by time.
     public long nextTimeMs() {
-        return Math.min(nextExpiryMs, nextRetryMs);
+        return Math.min(nextExpiryMs, runs.nextPauseEndMs());
     }
 
     /// Whether a member has any record.

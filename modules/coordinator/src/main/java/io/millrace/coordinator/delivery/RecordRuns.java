@@ -6,9 +6,11 @@ import io.millrace.coordinator.delivery.DeliveryStatus.Paused;
 import io.millrace.coordinator.delivery.DeliveryStatus.Ready;
 import io.millrace.coordinator.sharestate.OffsetSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,13 @@ final class RecordRuns {
     /// By their first offset.
     private final TreeMap<Long, RecordRun> runs = new TreeMap<>();
 
+    /// The first offsets of the runs that are [Ready].
+    private final TreeSet<Long> readyFirsts = new TreeSet<>();
+
+    /// The runs that are [Paused], by the end of their pause.
+    private final TreeSet<PauseEnd> pauseEnds =
+            new TreeSet<>(Comparator.comparingLong(PauseEnd::untilMs).thenComparingLong(PauseEnd::first));
+
     private OffsetSet finished = OffsetSet.EMPTY;
     private long start;
 
@@ -32,6 +41,8 @@ final class RecordRuns {
     private long acquiredCount;
     private long pausedCount;
     private long deadCount;
+
+    private record PauseEnd(long untilMs, long first) {}
 
     /// @param finished may have offsets before `start`
     RecordRuns(long start, OffsetSet finished) {
@@ -110,6 +121,26 @@ final class RecordRuns {
             offset = nextUnfinished(statusEnd);
         }
         return null;
+    }
+
+    /// The first consecutive records from `first` on that can be delivered again; null if there are none.
+    @Nullable
+    RecordRun findRetry(long first) {
+        var run = runAt(first);
+        Long from = run != null && run.status() instanceof Ready ? Long.valueOf(first) : readyFirsts.higher(first);
+        return from == null
+                ? null
+                : find(from, runs.lastEntry().getValue().end(), status -> status instanceof Ready(int n) && n > 0);
+    }
+
+    /// When the next pause ends; `Long.MAX_VALUE` if there is none.
+    long nextPauseEndMs() {
+        return pauseEnds.isEmpty() ? Long.MAX_VALUE : pauseEnds.first().untilMs();
+    }
+
+    /// The run whose pause ends next. There must be a paused run.
+    RecordRun nextPaused() {
+        return Objects.requireNonNull(runs.get(pauseEnds.first().first()));
     }
 
     private @Nullable RecordRun runAt(long offset) {
@@ -197,11 +228,15 @@ final class RecordRuns {
         if (run.count() == 0) return;
         runs.put(run.first(), run);
         count(run.status(), run.count());
+        if (run.status() instanceof Ready) readyFirsts.add(run.first());
+        if (run.status() instanceof Paused paused) pauseEnds.add(new PauseEnd(paused.untilMs(), run.first()));
     }
 
     private void drop(RecordRun run) {
         runs.remove(run.first());
         count(run.status(), -run.count());
+        if (run.status() instanceof Ready) readyFirsts.remove(run.first());
+        if (run.status() instanceof Paused paused) pauseEnds.remove(new PauseEnd(paused.untilMs(), run.first()));
     }
 
     private void count(DeliveryStatus status, long change) {
