@@ -128,6 +128,27 @@ class ConsoleScenario {
     }
 
     @Test
+    void aQueueIsPurgedAndDeleted(BrokerProcess broker) {
+        var queue = "console-queue-" + UUID.randomUUID();
+        var api = HttpApi.of(broker);
+        api.expect(201, "POST", "queues", "{\"name\": \"%s\", \"num_partitions\": 1}".formatted(queue));
+        api.expect(201, "POST", "topics/" + queue + "/messages", "{\"value\": 1} {\"value\": 2}");
+        open(broker, "#/queues/" + queue);
+        browser.awaitText("[data-state=ready] dd", "2");
+
+        browser.clickText("Purge the queue");
+        browser.clickText("Purge");
+        browser.awaitText("[data-state=ready] dd", "0");
+        browser.clickText("Delete the queue");
+        browser.awaitText("dialog p", "This deletes dlq." + queue);
+        browser.type("dialog input[name=name]", queue);
+        browser.clickText("Delete");
+
+        browser.awaitText("h1", "Queues");
+        api.expect(404, "GET", "queues/" + queue, "");
+    }
+
+    @Test
     void aViewNamesItsSourceAndShowsMatchingMessages(BrokerProcess broker) {
         var topic = TestTopics.create(broker, "console-source", 1);
         ViewScenario.createView(broker, topic);

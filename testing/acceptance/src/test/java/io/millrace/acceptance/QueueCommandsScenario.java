@@ -154,7 +154,10 @@ class QueueCommandsScenario {
         run(ExitCode.OK, "queue delete Q --if-exists");
         assertFalse(json("queue create Q").at("/settings/priority").asBoolean(true));
         run(ExitCode.OK, "group delete Q --yes");
-        assertTrue(json("queue create Q").get("created").asBoolean());
+        run(ExitCode.OK, "config set share.retry.backoff.ms=7000 --group Q");
+        var completed = json("queue create Q");
+        assertTrue(completed.get("created").asBoolean());
+        assertEquals(7_000, completed.at("/settings/backoffMs").asInt());
         run(ExitCode.OK, "queue delete Q --yes");
     }
 

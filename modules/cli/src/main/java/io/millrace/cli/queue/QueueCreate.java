@@ -72,11 +72,14 @@ final class QueueCreate extends QueueCommand {
 
     private void printUsage(String source) {
         out().println("");
-        var send = topic == null ? "send:     millrace produce %s 'a job'\n".formatted(source) : "";
-        out().println(context()
-                .replaceProgramName(send + "receive:  millrace consume %s --share-group %s".formatted(source, name)));
+        if (topic == null) printCommand("send:     millrace produce %s 'a job'".formatted(source));
+        printCommand("receive:  millrace consume %s --share-group %s".formatted(source, name));
         var body = source.equals(name) ? "{}" : "{\"topics\": [\"%s\"]}".formatted(source);
         out().println("          or over HTTP: POST /api/v1/share-groups/%s/receive with %s".formatted(name, body));
+    }
+
+    private void printCommand(String line) {
+        out().println(context().replaceProgramName(line));
     }
 
     @Override

@@ -29,10 +29,12 @@ import org.apache.kafka.common.protocol.Errors;
 public final class QueueCreation {
 
     /// Records of aborted transactions, such as those of a failed redrive, are no jobs.
-    private static final Map<String, String> GROUP_DEFAULTS = Map.of(
+    private static final Map<String, String> REQUIRED_GROUP_SETTINGS = Map.of(
             GroupSettings.SHARE_OFFSET_RESET.name(), "earliest",
-            GroupSettings.SHARE_ISOLATION.name(), "read_committed",
-            GroupSettings.SHARE_BACKOFF.name(), "1000");
+            GroupSettings.SHARE_ISOLATION.name(), "read_committed");
+
+    /// Without a pause, a short failure of something that the workers need would use up all retries.
+    private static final long BACKOFF_MS = 1_000;
 
     /// For so long the nodes may take to learn of a new topic, and to elect its leaders.
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -127,7 +129,9 @@ public final class QueueCreation {
     }
 
     private void createParts() throws IOException, InterruptedException {
-        var groupConfig = new TreeMap<>(GROUP_DEFAULTS);
+        var groupConfig = new TreeMap<>(REQUIRED_GROUP_SETTINGS);
+        var backoff = GroupSettings.SHARE_BACKOFF.name();
+        if (!parts.config().ownNames().contains(backoff)) groupConfig.put(backoff, Long.toString(BACKOFF_MS));
         groupConfig.putAll(wanted.settings().groupConfig(parts.config()));
         parts.config().validate(kafka, groupConfig);
         if (topic.exists()) {
