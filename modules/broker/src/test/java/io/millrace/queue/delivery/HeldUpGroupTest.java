@@ -241,6 +241,18 @@ class HeldUpGroupTest extends DeliveryNodeTest {
     }
 
     @Test
+    void expiredRecordsAreNotReadyAlthoughNoMemberHasAskedForThem() {
+        var _ = states.create(fixture.shard(0), FIRST, 0);
+        setOfTopic("delivery.ttl.ms", "2000");
+        append(3);
+        passSeconds(3);
+        append(1);
+
+        assertEquals(1, counts().ready());
+        assertEquals(3, states.stateOf(FIRST).startOffset());
+    }
+
+    @Test
     void unfinishedRecordsAreCountedByTheirState() {
         set("share.retry.backoff.ms", "600000");
         long firstMs = fixture.clock.wallMs();

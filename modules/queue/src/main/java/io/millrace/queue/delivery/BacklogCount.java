@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /// Counts the unfinished records of a share group in a partition, for administrators. Belongs to the loop of the
 /// partition.
 ///
-/// Delayed records and views leave many offsets without a record. In such topics it looks ahead first, so that
-/// these offsets are not counted. What it does not get to in time counts as ready, and the next count goes on from
-/// there.
+/// Delayed records and views leave many offsets without a record, and records may have expired while no member
+/// asked for them. In such topics it looks ahead first, so that neither is counted. What it does not get to in time
+/// counts as ready, and the next count goes on from there.
 final class BacklogCount {
     private static final long MAX_LOOKING_MS = 1_000;
 
@@ -30,16 +30,18 @@ final class BacklogCount {
     }
 
     Promise<DeliveryCounts> run() {
-        state.records().advanceStart(source.partition().logStartOffset());
+
         return lookAhead(-1).flatMap(_ -> findOldest(MAX_EMPTY_BATCHES)).map(this::counts);
     }
 
     /// @param lastFirst where the last read began
     private Promise<Boolean> lookAhead(long lastFirst) {
+        state.endObsolete(source);
         var lookahead = state.lookahead();
         long first = lookahead.end();
+        boolean mayCountTooMany = source.hasGaps() || source.settings().ttlMs() >= 0;
         boolean isUseful =
-                first > lastFirst && first < source.endOffset() && source.hasGaps() && lookahead.mayContinue();
+                mayCountTooMany && first > lastFirst && first < source.endOffset() && lookahead.mayContinue();
         return isUseful && source.context().nowMs() < deadlineMs
                 ? lookahead.advance().flatMap(_ -> lookAhead(first))
                 : Promise.completed(true);

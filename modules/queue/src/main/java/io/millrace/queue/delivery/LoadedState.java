@@ -28,8 +28,7 @@ record LoadedState(
         return next != InFlightRecords.NONE && source.hasRecordsFrom(next);
     }
 
-    /// Ends the records that were deleted or have expired. A read does that too, but nothing would start a read
-    /// while such a record holds back its key.
+    /// Ends the records that were deleted, and the known records that have expired.
     void endObsolete(DeliverySource source) {
         records.advanceStart(source.partition().logStartOffset());
         var ordered = lookahead.ordered();

@@ -356,6 +356,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         stalls.check(state, widestLimits());
         if (state == null) return;
         chooseFormat(state.records());
+        // nothing else starts a read while an expired or deleted record holds back its key
         if (!waiting.isEmpty()) state.endObsolete(source);
         // other groups may have freed memory, or the settings may have changed
         onChanged();
