@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ConsoleScenario {
 
     /// What browsers run if they take it for markup.
-    private static final String MARKUP = "<img src=x onerror=\"document.title='run'\"><b id=injected>text</b>";
+    static final String MARKUP = "<img src=x onerror=\"document.title='run'\"><b id=injected>text</b>";
 
     private static Browser browser;
 
@@ -41,7 +39,7 @@ class ConsoleScenario {
         browser.close();
     }
 
-    private static void open(BrokerProcess broker, String page) {
+    static void open(BrokerProcess broker, String page) {
         browser.open(URI.create("about:blank")); // a change of the fragment alone would not load the page again
         browser.open(broker.httpUri("/" + page));
     }
@@ -75,77 +73,12 @@ class ConsoleScenario {
 
     @Test
     void aQueueIsCreatedAndItsDelayedMessagesAndDeadLettersAreHandled(BrokerProcess broker) {
-        var queue = "console-queue-" + UUID.randomUUID();
-        var api = HttpApi.of(broker);
-        open(broker, "#/queues");
-        browser.clickText("Create a queue");
-        browser.type("dialog input[name=name]", queue);
-        browser.type("dialog input[name=retries]", "2");
-        browser.clickText("Create");
-        browser.awaitText(".content dl", "2 (3 deliveries in all)");
-
-        var value = new ObjectMapper().valueToTree(MARKUP).toString();
-        api.expect(201, "POST", "topics/" + queue + "/messages", """
-                {"key": %s, "value": %s}
-                {"value": %s, "headers": {"deliver-after": "1h"}}""".formatted(value, value, value));
-        var deadLetters = "topics/dlq." + queue;
-        api.expect(200, "PATCH", deadLetters, "{\"config\": {\"errors.deadletterqueue.group.enable\": false}}");
-        QueueCommandsScenario.work(api, queue, "reject");
-        open(broker, "#/groups/" + queue);
-        browser.awaitText(".stall", "its dead letters cannot be written");
-        open(broker, "#/queues/" + queue + "/delayed");
-        browser.awaitText(".stall", "Correct or delete the dead-letter topic");
-        api.expect(200, "PATCH", deadLetters, "{\"config\": {\"errors.deadletterqueue.group.enable\": true}}");
-        browser.awaitText("td[data-name=Value]", MARKUP);
-        browser.clickText("Purge delayed messages");
-        browser.clickText("Purge");
-        browser.awaitText("[data-state=delayed] dd", "0");
-
-        browser.clickText("Dead letters");
-        browser.awaitText("td[data-name=State]", "waiting");
-        browser.clickText("Read");
-        browser.awaitText("dialog pre", MARKUP);
-        assertEquals(
-                0,
-                browser.run("return document.querySelectorAll('#injected, main img, dialog img').length")
-                        .asInt());
-        browser.clickText("Close");
-        browser.clickText("Redrive");
-        browser.awaitText(".preview", "1 message would be sent");
-        assertEquals(
-                "group",
-                browser.run("return document.querySelector('select[name=to]').value")
-                        .asText());
-        browser.clickText("Send");
-        browser.awaitText("td[data-name=State]", "redriven");
-        QueueCommandsScenario.work(api, queue, "accept");
-        browser.clickText("Purge dead letters");
-        browser.awaitText(".preview", "1 dead letter would be deleted");
-        browser.clickText("Purge");
-        browser.awaitText(".empty", "No dead letters");
-        open(broker, "#/queues");
-        browser.awaitText("tbody", queue);
+        new QueuePageSteps(browser, broker).aQueueIsCreatedAndItsDelayedMessagesAndDeadLettersAreHandled();
     }
 
     @Test
     void aQueueIsPurgedAndDeleted(BrokerProcess broker) {
-        var queue = "console-queue-" + UUID.randomUUID();
-        var api = HttpApi.of(broker);
-        api.expect(201, "POST", "queues", "{\"name\": \"%s\", \"num_partitions\": 1}".formatted(queue));
-        api.expect(201, "POST", "topics/" + queue + "/messages", "{\"value\": 1} {\"value\": 2}");
-        open(broker, "#/queues/" + queue);
-        browser.awaitText("[data-state=ready] dd", "2");
-
-        browser.clickText("Purge the queue");
-        browser.clickText("Purge");
-        browser.awaitText("[data-state=ready] dd", "0");
-        browser.clickText("Delete the queue");
-        browser.awaitText("dialog p", "This deletes dlq." + queue);
-        browser.type("dialog input[name=name]", queue);
-        browser.clickText("Delete");
-
-        browser.awaitText("h1", "Queues");
-        api.expect(404, "GET", "queues/" + queue, "");
+        new QueuePageSteps(browser, broker).aQueueIsPurgedAndDeleted();
     }
 
     @Test
