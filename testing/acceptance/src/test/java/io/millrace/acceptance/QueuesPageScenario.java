@@ -27,8 +27,7 @@ class QueuesPageScenario {
     private static final String WORKER = "Worker.java";
     private static final String PYTHON = "python3 ";
 
-    /// The first node of the cluster that one example starts.
-    private static final String CLUSTER = "127.0.0.1:9192";
+    
 
     /// @param output the lines that the page shows; empty if it shows none
     private record Command(String text, List<String> output) {
@@ -38,13 +37,7 @@ class QueuesPageScenario {
             return text.contains(WORKER) || text.contains("--follow") || text.startsWith(PYTHON);
         }
 
-        boolean isCluster() {
-            return text.startsWith("bin/millrace dev ");
-        }
-
-        Command at(DevCluster cluster) {
-            return new Command(text.replace(CLUSTER, cluster.bootstrap()), output);
-        }
+        
 
         boolean printed(List<String> lines) {
             return lines.stream().map(Command::withoutTime).toList().equals(output);
@@ -79,16 +72,13 @@ class QueuesPageScenario {
         Files.writeString(worker, atBroker(blocks(page, "java").getFirst()));
         return blocks(page, "console").stream().map(example -> {
             var commands = commands(atBroker(example));
-            return DynamicTest.dynamicTest(commands.getFirst().text(), () -> {
-                if (commands.getFirst().isCluster()) runInCluster(commands, worker);
-                else run(commands, worker);
-            });
+            return DynamicTest.dynamicTest(commands.getFirst().text(), () -> run(commands, worker));
         });
     }
 
     @Test
     void theLogSaysThatANewGroupDoesNotGetOlderRecords() {
-        var topic = TestTopics.create(broker, "jobs", 1);
+        var topic = TestTopics.create(broker, "older", 1);
         Millrace.run(broker.bootstrap(), "produce", topic, "1", "2", "3");
         var group = TestTopics.uniqueName("workers");
         try (var member = ShareMembers.join(broker, group, topic)) {
@@ -122,13 +112,6 @@ class QueuesPageScenario {
             else commands.getLast().output().add(Command.withoutTime(line));
         }
         return commands;
-    }
-
-    /// The first command starts the cluster, here with other ports.
-    private static void runInCluster(List<Command> commands, Path worker) {
-        try (var cluster = DevCluster.start(3)) {
-            run(commands.stream().skip(1).map(command -> command.at(cluster)).toList(), worker);
-        }
     }
 
     /// Workers run until the end of the example, as in a second terminal.
@@ -170,6 +153,7 @@ class QueuesPageScenario {
     private static ChildProcess start(String command) {
         var environment = new HashMap<>(new Millrace().environment());
         environment.put("MILLRACE_BOOTSTRAP", broker.bootstrap());
+environment.put("NODE_URL", broker.httpUri("").toString());
         if (command.contains(WORKER)) environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         environment.put("PATH", Path.of(JavaHome.java()).getParent() + ":" + System.getenv("PATH"));
         return ChildProcess.start(command, HOME, List.of("sh", "-c", command), environment);
