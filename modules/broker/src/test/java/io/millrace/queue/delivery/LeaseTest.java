@@ -34,6 +34,12 @@ class LeaseTest extends DeliveryNodeTest {
                 Errors.NONE.code(),
                 ShareMember.code(holder("one", DEFAULTS).acknowledge(0, 1, AcknowledgeType.ACCEPT)));
         assertEquals(2, states.stateOf(FIRST).startOffset());
+
+        passSeconds(30);
+        assertEquals(
+                Errors.NONE.code(),
+                ShareMember.code(holder("one", DEFAULTS).acknowledge(0, 1, AcknowledgeType.ACCEPT)),
+                "repeated");
     }
 
     @Test

@@ -282,6 +282,8 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
                 ? known.records().acknowledge(session.member(), acknowledgements, limits, context.nowMs())
                 : known.records().acknowledgeLease(session.member(), acknowledgements, limits, context.nowMs());
         if (code != Errors.NONE) return Promise.completed(code);
+        // the request may be repeated, and only the state tells that its records are finished
+        if (session.lease() != null) keepUntilMs = context.nowMs() + KEEP_MS;
         source.counters().onAcknowledged(acknowledgements);
         for (var each : acknowledgements)
             if (each.type() == AcknowledgeType.GAP)
