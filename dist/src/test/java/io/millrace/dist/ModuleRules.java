@@ -301,9 +301,12 @@ final class ModuleRules {
                     "io/millrace/rpc/Handshake",
                     "io/millrace/rpc/RpcChannelFactory",
                     "io/millrace/rpc/PeerServer"),
-            // the share of the heap for all requests and fetch sessions: no simulated run reaches it
+            // the share of the heap for all requests, fetch sessions and backlogs: no simulated run reaches it
             "java/lang/Runtime",
-            Set.of("io/millrace/request/RequestMemory", "io/millrace/request/SessionLimits"));
+            Set.of(
+                    "io/millrace/request/RequestMemory",
+                    "io/millrace/request/SessionLimits",
+                    "io/millrace/queue/delivery/LookaheadMemory"));
 
     private ModuleRules() {}
 

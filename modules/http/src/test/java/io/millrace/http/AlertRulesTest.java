@@ -52,7 +52,8 @@ class AlertRulesTest {
             "millrace_partitions_missing_replicas",
             "millrace_partitions_offline",
             "millrace_partitions_under_replicated",
-            "millrace_quorum_is_near");
+            "millrace_quorum_is_near",
+            "millrace_share_stalled");
 
     @Test
     void everyMetricInARuleExists() throws IOException {

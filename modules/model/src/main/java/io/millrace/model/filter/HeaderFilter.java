@@ -1,6 +1,5 @@
 package io.millrace.model.filter;
 
-import io.millrace.model.record.LogRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -63,19 +62,6 @@ public final class HeaderFilter {
     /// @param values from [#newValues]
     public boolean matches(HeaderValues values) {
         return condition.test(values);
-    }
-
-    /// Whether a record with these headers matches. For single records: it allocates.
-    public boolean matches(List<LogRecord.Header> recordHeaders) {
-        var values = newValues();
-        for (var header : recordHeaders) {
-            var name = StandardCharsets.UTF_8.encode(header.key());
-            if (!values.find(name, 0, name.remaining())) continue;
-            var value = header.value();
-            if (value == null) values.setValue(name, 0, -1);
-            else values.setValue(value, value.position(), value.remaining());
-        }
-        return matches(values);
     }
 
     /// As it was written.

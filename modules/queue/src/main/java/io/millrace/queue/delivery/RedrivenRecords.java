@@ -1,6 +1,7 @@
 package io.millrace.queue.delivery;
 
 import io.millrace.model.Promise;
+import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.BatchParser;
@@ -11,6 +12,7 @@ import io.millrace.model.record.TransactionMarker;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -85,9 +87,21 @@ final class RedrivenRecords {
             var record = batch.isControl()
                     ? AddressedRecords.unwrap(stored, source.key().group())
                     : stored;
-            if (record != null && (filter == null || filter.matches(record.headers()))) records.add(record.copy());
+            if (record != null && (filter == null || matches(filter, record))) records.add(record.copy());
         });
         return records;
+    }
+
+    private static boolean matches(HeaderFilter filter, LogRecord record) {
+        var values = filter.newValues();
+        for (var header : record.headers()) {
+            var name = StandardCharsets.UTF_8.encode(header.key());
+            if (!values.find(name, 0, name.remaining())) continue;
+            var value = header.value();
+            if (value == null) values.setValue(name, 0, -1);
+            else values.setValue(value, value.position(), value.remaining());
+        }
+        return filter.matches(values);
     }
 
     /// Writes a batch for each run of consecutive records, and a control batch if the last offsets have none.
