@@ -120,6 +120,22 @@ class RedrivenDeliveryTest extends DeliveryNodeTest {
     }
 
     @Test
+    void onlyTheRecordsForTheGroupCountAsReady() {
+        var _ = states.create(fixture.shard(0), FIRST, 0);
+        append(1);
+        begin(true, AddressedRecords.wrap(job("a", ""), "app"), AddressedRecords.wrap(job("b", ""), "other"));
+        end(true);
+        begin(false, job("failed", ""));
+        end(false);
+
+        assertEquals(2, counts().ready());
+        assertEquals(List.of("0: 0-0 x1"), a.fetch(0));
+        a.acknowledge(0, 0, AcknowledgeType.ACCEPT);
+        assertEquals(List.of("1 a"), values(a.send(a.request())));
+        assertEquals(0, counts().ready());
+    }
+
+    @Test
     void aViewAppliesItsFilter() {
         var eu = new Uuid(5, 5);
         var filter = assertInstanceOf(HeaderFilter.Result.Valid.class, HeaderFilter.parse("region = 'EU'"))

@@ -10,9 +10,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Delayed records and views leave many offsets without a record, and records may have expired while no member
 /// asked for them. In such topics it looks ahead first, so that neither is counted. What it does not get to in time
-/// counts as ready, and the next count goes on from there.
+/// counts as ready, and the next count goes on from there. Other topics have such offsets from transactions and
+/// redrives; there it only looks through a short backlog, in which they would be noticed.
 final class BacklogCount {
     private static final long MAX_LOOKING_MS = 1_000;
+
+    /// A backlog with so many offsets is looked through in any topic.
+    private static final long SHORT_BACKLOG = 4_000;
 
     /// How many batches without a record it passes to find the oldest record.
     private static final int MAX_EMPTY_BATCHES = 16;
@@ -39,12 +43,17 @@ final class BacklogCount {
         state.endObsolete(source);
         var lookahead = state.lookahead();
         long first = lookahead.end();
-        boolean mayCountTooMany = source.hasGaps() || source.settings().ttlMs() >= 0;
         boolean isUseful =
-                mayCountTooMany && first > lastFirst && first < source.endOffset() && lookahead.mayContinue();
+                isWorthLooking() && first > lastFirst && first < source.endOffset() && lookahead.mayContinue();
         return isUseful && source.context().nowMs() < deadlineMs
                 ? lookahead.advance().flatMap(_ -> lookAhead(first))
                 : Promise.completed(true);
+    }
+
+    private boolean isWorthLooking() {
+        return source.hasGaps()
+                || source.settings().ttlMs() >= 0
+                || state.records().unfinishedCount(source.endOffset()) <= SHORT_BACKLOG;
     }
 
     private Promise<Long> findOldest(int attempts) {
