@@ -200,6 +200,8 @@ class QueueCommandsScenario {
         assertHas(queue, "retention.consumers", "Q,Q-audit,Q-eu".replace("Q", queue));
         awaitCounts(queue + "-eu", "2 0 0 0 0");
         assertRefused("queue alter Q-audit --ttl 1h", "has none of its own");
+        var withoutTopics = api.expect(404, "POST", "share-groups/" + queue + "-audit/receive", "{}");
+        assertShows("{\"topics\": [\"Q\"]}", withoutTopics.get("next").asText());
 
         assertEquals(3, json("queue purge Q --yes").get("purged").asInt());
         awaitCounts(queue, "0 0 0 0 0");

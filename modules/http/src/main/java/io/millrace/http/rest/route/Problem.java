@@ -3,6 +3,7 @@ package io.millrace.http.rest.route;
 import io.millrace.client.Failure;
 import io.millrace.json.JsonOutput;
 import io.millrace.model.access.MissingRight;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -49,6 +50,11 @@ public final class Problem extends Exception {
     /// The same, with the part of the request that it is about.
     public Problem in(String part) {
         return new Problem(status, title, part + ": " + getMessage(), next, code);
+    }
+
+    /// The same, with other advice.
+    public Problem withNext(String advice) {
+        return new Problem(status, title, Objects.requireNonNull(getMessage()), advice, code);
     }
 
     /// It is not known whether the request was carried out.

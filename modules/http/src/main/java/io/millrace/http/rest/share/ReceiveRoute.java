@@ -1,5 +1,10 @@
 package io.millrace.http.rest.share;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.group.CoordinatorRequests;
+import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.share.LeasedMessages;
 import io.millrace.client.share.ReceiveOptions;
 import io.millrace.client.share.ShareClient;
 import io.millrace.http.rest.message.RecordDecoder;
@@ -13,6 +18,7 @@ import io.millrace.wire.LeaseField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
+import org.apache.kafka.common.protocol.Errors;
 
 /// `POST /api/v1/share-groups/{group}/receive`: locks messages for a worker, and returns them with their receipts.
 public final class ReceiveRoute implements Route {
@@ -43,7 +49,7 @@ public final class ReceiveRoute implements Route {
         var group = ShareRequest.group(request);
         var bytes = ShareRequest.body(request, MAX_BODY_BYTES);
         var body = RequestJson.parse(bytes.length == 0 ? NO_FIELDS : bytes, EXAMPLE, json -> read(group, json));
-        var messages = client.receive(request.kafka(), body.options(), request.watchClient());
+        var messages = receive(request, body.options());
         if (!messages.hasNext()) {
             messages.close();
             return RestResponse.json(
@@ -51,6 +57,26 @@ public final class ReceiveRoute implements Route {
                     out -> out.startObject().startArray("messages").endArray().endObject());
         }
         return new ReceivedMessages(group, messages, request.kafka(), body.isDecoded() ? decoder : null).respond();
+    }
+
+    /// A queue that reads another topic has none with its own name. Its worker is told which topics to ask for.
+    private LeasedMessages receive(RestRequest request, ReceiveOptions options)
+            throws Problem, IOException, InterruptedException {
+        try {
+            return client.receive(request.kafka(), options, request.watchClient());
+        } catch (ClientException e) {
+            var group = options.group();
+            boolean isMissing = e.failure() instanceof Failure.Refused refused
+                    && refused.code() == Errors.UNKNOWN_TOPIC_OR_PARTITION;
+            if (!isMissing || !options.topics().equals(Set.of(group))) throw e;
+            var topics = new ShareGroupRequests(request.kafka(), new CoordinatorRequests(group))
+                    .progress()
+                    .keySet();
+            if (topics.isEmpty() || topics.contains(group)) throw e;
+            throw Problem.of(e.failure())
+                    .withNext("name the topics that the group reads: {\"topics\": [\"%s\"]}"
+                            .formatted(String.join("\", \"", topics)));
+        }
     }
 
     private static Body read(String group, JsonFields<Problem> json) throws Problem {
