@@ -140,6 +140,7 @@ class QueueCommandsScenario {
         run(ExitCode.OK, "group reset-offsets Q --topic Q --to 1 --execute");
         run(ExitCode.OK, "queue alter Q --backoff 5s --priority --keep-dead forever --ttl 1h");
         assertHas("dlq." + queue, "retention.ms", "-1");
+        assertRefused("queue alter Q --max-backoff 2s", "is shorter than the first");
         run(ExitCode.OK, "topic delete dlq.Q --yes");
 
         var again = json("queue create Q --retries 2 --partitions 2");
@@ -152,7 +153,9 @@ class QueueCommandsScenario {
         assertEquals(2, json("queue delete Q --yes").get("deletedTopics").size());
         run(ExitCode.NOT_FOUND, "queue describe Q");
         run(ExitCode.OK, "queue delete Q --if-exists");
-        assertFalse(json("queue create Q").at("/settings/priority").asBoolean(true));
+        var anew = json("queue create Q --max-backoff 200ms").get("settings");
+        assertFalse(anew.path("priority").asBoolean(true));
+        assertEquals(200, anew.get("backoffMs").asInt());
         run(ExitCode.OK, "group delete Q --yes");
         run(ExitCode.OK, "config set share.retry.backoff.ms=7000 --group Q");
         var completed = json("queue create Q");

@@ -131,7 +131,9 @@ public final class QueueCreation {
     private void createParts() throws IOException, InterruptedException {
         var groupConfig = new TreeMap<>(REQUIRED_GROUP_SETTINGS);
         var backoff = GroupSettings.SHARE_BACKOFF.name();
-        if (!parts.config().ownNames().contains(backoff)) groupConfig.put(backoff, Long.toString(BACKOFF_MS));
+        long backoffMs = Math.min(
+                BACKOFF_MS, Objects.requireNonNullElse(wanted.settings().maxBackoffMs(), BACKOFF_MS));
+        if (!parts.config().ownNames().contains(backoff)) groupConfig.put(backoff, Long.toString(backoffMs));
         groupConfig.putAll(wanted.settings().groupConfig(parts.config()));
         parts.config().validate(kafka, groupConfig);
         if (topic.exists()) {

@@ -55,10 +55,12 @@ final class QueueLimits {
                     new Value(GroupSettings.SHARE_LOCK_MS, lockMs, USUAL_LOCK_MS),
                     "the lock time is %d ms".formatted(lockMs));
         }
-        var backoffMs = wanted.backoffMs();
+        var backoffMs = wanted.backoffMs() != null ? wanted.backoffMs() : group.number(GroupSettings.SHARE_BACKOFF);
         var maxBackoffMs = wanted.maxBackoffMs();
         if (backoffMs != null && maxBackoffMs != null && maxBackoffMs < backoffMs)
-            throw outOfRange("the longest backoff is shorter than the first", "raise it, or leave it out");
+            throw outOfRange(
+                    "the longest backoff is shorter than the first, which is %d ms".formatted(backoffMs),
+                    "raise it, or choose a shorter first backoff");
         group.validate(kafka, wanted.groupConfig());
     }
 
