@@ -11,7 +11,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks what the workers of one share group get, also during faults: the order of keys (Q2), that no job is lost
-/// (Q3), and that nothing happens too early (Q4).
+/// (Q3), that nothing happens too early (Q4), and the order of priorities within a response (Q5).
 final class QueueChecker {
     /// The wall clocks of the nodes differ by less.
     static final int CLOCK_SLACK_MS = 150;
@@ -72,6 +72,13 @@ final class QueueChecker {
                 throw violation("Q4", job, "is within its pause " + delivery);
         }
         deliveriesOf(job).add(delivery);
+    }
+
+    /// A worker processes the jobs of a response in the order of their offsets.
+    void onResponse(List<Job> ofPartition) {
+        for (int i = 1; spec.byPriority() && i < ofPartition.size(); i++)
+            if (ofPartition.get(i).priority() > ofPartition.get(i - 1).priority())
+                throw violation("Q5", ofPartition.get(i), "comes after " + ofPartition.get(i - 1));
     }
 
     void onDeadLetter(Job job, String reason, long writtenMs) {

@@ -42,22 +42,30 @@ final class QueueLatencyCheck {
     /// Returns how many deliveries it has checked.
     int run() {
         var all = new ArrayList<Ready>();
-        for (var job : checker.jobs()) if (job.isCalm() && job.dueMs() > disturbedMs) addTimes(job, all);
-        for (var ready : all) {
-            checkIdleWorkers(ready);
-            if (spec.byPriority()) checkPriority(ready);
+        for (var job : checker.jobs()) {
+            if (!job.isCalm() || job.dueMs() <= disturbedMs) continue;
+            addTimes(job, all);
+            if (spec.byPriority()) checkPriority(job);
         }
+        all.forEach(this::checkIdleWorkers);
         return all.size();
     }
 
     private void addTimes(Job job, List<Ready> all) {
-        long fromMs = job.arrivedMs();
-        for (var earlier : checker.predecessorsOf(job)) fromMs = Math.max(fromMs, endedMs(earlier));
+        long fromMs = Math.max(job.arrivedMs(), keyFreeMs(job));
         for (var delivery : checker.deliveriesOf(job)) {
             all.add(new Ready(job, fromMs + SLACK_MS, Math.min(job.expiryMs(), delivery.responseMs()) - SLACK_MS));
             fromMs = Math.min(delivery.confirmedMs(), delivery.responseMs() + spec.lockMs()) + 2L * spec.backoffMs();
         }
         if (checker.deliveriesOf(job).isEmpty()) all.add(new Ready(job, fromMs + SLACK_MS, job.expiryMs() - SLACK_MS));
+    }
+
+    /// When all earlier jobs of its key had certainly ended.
+    private long keyFreeMs(Job job) {
+        return checker.predecessorsOf(job).stream()
+                .mapToLong(this::endedMs)
+                .max()
+                .orElse(0);
     }
 
     private long endedMs(Job job) {
@@ -80,15 +88,20 @@ final class QueueLatencyCheck {
         }
     }
 
-    private void checkPriority(Ready ready) {
+    /// Needs no slack: it goes by the order of offsets, and of requests and responses.
+    private void checkPriority(Job job) {
+        var own = checker.deliveriesOf(job);
+        long untilMs = Math.min(
+                job.expiryMs() - QueueChecker.CLOCK_SLACK_MS,
+                own.isEmpty() ? Job.NEVER : own.getFirst().requestMs());
         for (var other : checker.jobs()) {
-            if (other.partition() != ready.job().partition()
-                    || other.priority() >= ready.job().priority()) continue;
-            // a disk that stalls makes a delayed job late, so only the offsets tell that it was there
-            if (ready.job().isDelayed() && ready.job().offset() > other.offset()) continue;
+            if (other.partition() != job.partition() || other.priority() >= job.priority()) continue;
+            // a disk that stalls makes a delayed job late
+            long arrivedMs = job.offset() < other.offset() ? 0 : job.isDelayed() ? Job.NEVER : job.arrivedMs();
+            long fromMs = Math.max(arrivedMs, keyFreeMs(job));
             for (var delivery : checker.deliveriesOf(other))
-                if (ready.fromMs() < delivery.requestMs() && delivery.responseMs() < ready.toMs())
-                    throw checker.violation("Q5", ready.job(), "was passed over for %s, %s".formatted(other, delivery));
+                if (fromMs < delivery.requestMs() && delivery.responseMs() < untilMs)
+                    throw checker.violation("Q5", job, "was passed over for %s, %s".formatted(other, delivery));
         }
     }
 }

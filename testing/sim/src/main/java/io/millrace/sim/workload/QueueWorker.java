@@ -132,6 +132,11 @@ final class QueueWorker {
                     group.checker().onDelivered(delivery);
                     got.put(record.offset(), Optional.of(delivery));
                 }
+                group.checker()
+                        .onResponse(got.values().stream()
+                                .flatMap(Optional::stream)
+                                .map(JobDelivery::job)
+                                .toList());
                 all.put(partition.partitionIndex(), got);
             }
         }

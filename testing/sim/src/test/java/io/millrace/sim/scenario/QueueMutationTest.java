@@ -17,7 +17,7 @@ class QueueMutationTest {
                         "queue.delivery.DeliveryHeaders",
                         "keyHash",
                         new EmptyBody(),
-                        1),
+                        2),
                 new Mutation(
                         "ignore priorities", "Q5", "queue.delivery.DeliveryHeaders", "priority", new EmptyBody(), 1),
                 new Mutation(
@@ -26,7 +26,7 @@ class QueueMutationTest {
                         "queue.delivery.WaitingFetches",
                         "notifyFirst",
                         new EmptyBody(),
-                        1),
+                        2),
                 new Mutation(
                         "retry without a pause",
                         "Q4",

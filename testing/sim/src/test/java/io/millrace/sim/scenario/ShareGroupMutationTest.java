@@ -2,7 +2,6 @@ package io.millrace.sim.scenario;
 
 import io.millrace.sim.scenario.Mutation.Operator.CallInstead;
 import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
-import io.millrace.sim.scenario.Mutation.Operator.RemoveCall;
 import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
 import io.millrace.sim.scenario.Mutation.Operator.SetParameter;
 import java.util.List;
@@ -36,7 +35,7 @@ class ShareGroupMutationTest {
                         "coordinator.delivery.RecordRuns",
                         "start",
                         new CallInstead("firstNew"),
-                        1),
+                        3),
                 new Mutation(
                         "deliver a record without limit",
                         "S2",
@@ -49,7 +48,7 @@ class ShareGroupMutationTest {
                         "S1 S3",
                         "coordinator.delivery.UnstoredChanges",
                         "onFinished",
-                        new RemoveCall("with"),
+                        new EmptyBody(),
                         1),
                 new Mutation(
                         "never take records back from members",
