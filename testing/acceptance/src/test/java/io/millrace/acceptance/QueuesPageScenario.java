@@ -27,8 +27,6 @@ class QueuesPageScenario {
     private static final String WORKER = "Worker.java";
     private static final String PYTHON = "python3 ";
 
-    
-
     /// @param output the lines that the page shows; empty if it shows none
     private record Command(String text, List<String> output) {
 
@@ -36,8 +34,6 @@ class QueuesPageScenario {
         boolean isWorker() {
             return text.contains(WORKER) || text.contains("--follow") || text.startsWith(PYTHON);
         }
-
-        
 
         boolean printed(List<String> lines) {
             return lines.stream().map(Command::withoutTime).toList().equals(output);
@@ -153,7 +149,7 @@ class QueuesPageScenario {
     private static ChildProcess start(String command) {
         var environment = new HashMap<>(new Millrace().environment());
         environment.put("MILLRACE_BOOTSTRAP", broker.bootstrap());
-environment.put("NODE_URL", broker.httpUri("").toString());
+        environment.put("NODE_URL", broker.httpUri("").toString());
         if (command.contains(WORKER)) environment.put("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         environment.put("PATH", Path.of(JavaHome.java()).getParent() + ":" + System.getenv("PATH"));
         return ChildProcess.start(command, HOME, List.of("sh", "-c", command), environment);
