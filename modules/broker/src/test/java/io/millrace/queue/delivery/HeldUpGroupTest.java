@@ -176,7 +176,22 @@ class HeldUpGroupTest extends DeliveryNodeTest {
         assertEquals(List.of("0: 0-3999 x1"), a.fetch(0));
 
         assertEquals(List.of(), a.fetch());
-        assertEquals(List.of("0: 4000-4000 x1"), b.fetch(0));
+        var waiting = b.send(b.request(0));
+        fixture.advanceTime(LockShares.EXCESS_AFTER_MS);
+        assertEquals(List.of("0: 4000-4000 x1"), ShareMember.acquired(waiting));
+    }
+
+    /// Each partition in a response costs a read, and a write of the state.
+    @Test
+    void aMemberGetsItsPartFromOnePartition() {
+        b.send(b.request(0, 2).setMaxWaitMs(0));
+        append("x".repeat(4_000), "", "");
+        fixture.append(2, 10);
+
+        assertEquals(
+                List.of("0: 0-3999 x1"),
+                ShareMember.acquired(a.send(a.request(0, 2).setMaxRecords(8_000))));
+        assertEquals(List.of("2: 0-0 x1"), b.fetch());
     }
 
     @Test

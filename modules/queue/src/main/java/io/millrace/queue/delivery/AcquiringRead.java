@@ -107,7 +107,8 @@ final class AcquiringRead {
     private Promise<AcquireResult> deliver(BatchSelection selection, long knownEnd) {
         long offset = selection.firstOffset();
         if (offset == InFlightRecords.NONE) return Promise.completed(AcquireResult.NOTHING);
-        int maxRecords = Math.min(request.options().maxRecords(), limits.maxRecordLocks());
+        int maxRecords =
+                Math.clamp(records.freeLocks(limits), 1, request.options().maxRecords());
         var visible = source.visible();
         int maxBytes = Math.min(request.maxBytes(), visible.recordSize().estimateBytes(maxRecords));
         return visible.read(offset, maxBytes).flatMap(read -> switch (read) {

@@ -2,7 +2,6 @@ package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.coordinator.delivery.Acknowledgement;
-import io.millrace.coordinator.delivery.DeliveryLimits;
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ClusterLevel;
@@ -25,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// 2. One read is in progress at a time, because two would find the same records.
 /// 3. If there is something to deliver and fetches wait, then one of them has been notified, or will be.
 final class PartitionDelivery implements StoredStateWriter.Listener {
-    /// Unless the limit of record locks is strict, members without records may exceed it up to this factor.
-    private static final int MAX_LOCK_EXCESS = 4;
-
     /// For how long what was learnt about the backlog is kept while nobody uses it.
     private static final long KEEP_MS = 60_000;
 
@@ -37,6 +33,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     private final Runnable onIdle;
     private final DeliveryMembers members = new DeliveryMembers();
     private final WaitingFetches waiting;
+    private final LockShares locks;
     private final StallMonitor stalls;
 
     /// Null until the stored state is read.
@@ -71,6 +68,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         this.context = loop.context();
         this.onIdle = onIdle;
         this.waiting = new WaitingFetches(source, this::onPartitionChanged);
+        this.locks = new LockShares(source);
         this.stalls = new StallMonitor(source, loop.metrics());
     }
 
@@ -117,18 +115,32 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         if (!source.partition().hasAllCommittedRecords()) return Promise.completed(AcquireResult.NOTHING);
         var lease = request.session().lease();
         if (lease != null && lease.isProbe()) return Promise.completed(probe());
+        int memberCount = Math.max(1, members.count(context.nowMs()));
+        int count = locks.countFor(request, memberCount);
+        if (count == 0) return Promise.completed(AcquireResult.NOTHING);
+        var limits = locks.limitsFor(request.member(), memberCount, known.records());
+        if (limits == null) {
+            retryAfter(TimeUnit.MILLISECONDS.toNanos(LockShares.EXCESS_AFTER_MS));
+            return Promise.completed(AcquireResult.NOTHING);
+        }
         isReading = true;
         if (known.lookahead().isLarge()) keepUntilMs = context.nowMs() + KEEP_MS;
-        var limits = request.session().adjust(limitsOf(request.member(), known.records()));
         return new AcquiringRead(
                         source,
                         known.records(),
                         known.lookahead(),
-                        request.limitedTo(fairCount()),
-                        limits,
+                        request.limitedTo(count),
+                        request.session().adjust(limits),
                         () -> refusal(request))
                 .run()
                 .map(this::onRead);
+    }
+
+    /// Notifies a fetch that waits after this time.
+    private void retryAfter(long delayNs) {
+        emptyUntilMs = context.nowMs() + TimeUnit.NANOSECONDS.toMillis(delayNs);
+        if (retryTimer != null) retryTimer.cancel();
+        retryTimer = source.shard().loop().schedule(delayNs, this::notifyNext);
     }
 
     /// A probe takes no records, so the next fetch has to be notified too.
@@ -136,28 +148,6 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         if (context.nowMs() < emptyUntilMs || !hasAvailable()) return AcquireResult.NOTHING;
         notifyNext();
         return new AcquireResult.Available();
-    }
-
-    /// How many records a member may get at a time: its part of those that may be delivered. Otherwise a quick member
-    /// could have them all, and the others would have nothing to do.
-    private int fairCount() {
-        return Math.ceilDiv(source.settings().limits().maxRecordLocks(), Math.max(1, members.count(context.nowMs())));
-    }
-
-    /// A member without records gets its part even if a member that hangs has all locks.
-    private DeliveryLimits limitsOf(String member, InFlightRecords records) {
-        var limits = source.settings().limits();
-        if (records.freeLocks(limits) > 0 || records.hasAny(member)) return limits;
-        return limits.withMaxRecordLocks(
-                (int) Math.min(widestLimits().maxRecordLocks(), records.acquiredCount() + fairCount()));
-    }
-
-    private DeliveryLimits widestLimits() {
-        var settings = source.settings();
-        var limits = settings.limits();
-        return settings.isLockLimitStrict()
-                ? limits
-                : limits.withMaxRecordLocks(MAX_LOCK_EXCESS * limits.maxRecordLocks());
     }
 
     private void checkState(LoadedState known) {
@@ -183,11 +173,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
             source.partition().metrics().countBytesOut(acquired.sizeBytes());
             source.counters().onDelivered(acquired.count());
         }
-        if (result instanceof AcquireResult.Nothing(long retryDelayNs) && retryDelayNs >= 0) {
-            emptyUntilMs = context.nowMs() + TimeUnit.NANOSECONDS.toMillis(retryDelayNs);
-            if (retryTimer != null) retryTimer.cancel();
-            retryTimer = source.shard().loop().schedule(retryDelayNs, this::notifyNext);
-        }
+        if (result instanceof AcquireResult.Nothing(long retryDelayNs) && retryDelayNs >= 0) retryAfter(retryDelayNs);
         boolean isStale = wasBusy;
         wasBusy = false;
         waiting.giveTurns(() -> !isReading);
@@ -228,7 +214,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     }
 
     private boolean hasAvailable() {
-        return state != null && !isReading && state.hasAvailable(source, widestLimits());
+        return state != null && !isReading && state.hasAvailable(source, locks.widestLimits());
     }
 
     private void load() {
@@ -355,7 +341,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     /// Called every second.
     void check() {
         members.removeLeaving(this::hasRecords);
-        stalls.check(state, widestLimits());
+        stalls.check(state, locks.widestLimits());
         if (state == null) return;
         chooseFormat(state.records());
         // nothing else starts a read while an expired or deleted record holds back its key

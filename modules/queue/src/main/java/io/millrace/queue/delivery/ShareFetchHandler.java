@@ -120,7 +120,7 @@ public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData
                 : session.pace()
                         .nextCount(request.maxRecords(), requests.deliveries().nowNs());
         var options = new AcquireOptions(maxRecords, Math.max(1, request.batchSize()), isRecordLimit);
-        var wanted = new AcquireRequest(session, options, allowedBytes);
+        var wanted = new AcquireRequest(session, options, allowedBytes, partitions.size(), 0);
         boolean mayWait = context.reserveMemory(WAITING_BYTES_PER_PARTITION * partitions.size());
         return new WaitingShareFetch(context, requests.deliveries(), session.group(), wanted, partitions)
                 .start(mayWait ? request.maxWaitMs() : 0)
