@@ -68,9 +68,10 @@ final class CopiedRecordsSteps {
             for (var feature : features(admin)) followsItsRight(feature);
             deadLettersOfOthersCannotBeChosen(admin);
         }
+        // first, because counting the queues would expire the large record that is redriven, and copy it once more
+        aTenantHasAQueueWithDeadLetters();
         aTenantRedrivesItsOwnDeadLetters();
         forgedHeadersNeedAConfirmation();
-        aTenantHasAQueueWithDeadLetters();
         copiesCountForTheDiskQuota();
     }
 
