@@ -245,6 +245,14 @@ class ViewScenario {
     void recordsThatTheSourceDeletesAreGone(BrokerProcess broker) throws Exception {
         var orders = create(broker);
         produce(broker, orders);
+        // producers choose partitions at random, so the first may have no record, or no matching record in its
+        // second half
+        try (var producer = producer(broker, Map.of())) {
+            var last = record(orders, "EU", "last");
+            for (int i = 0; i < 2; i++)
+                producer.send(new ProducerRecord<>(orders, 0, last.key(), last.value(), last.headers()))
+                        .get();
+        }
         var view = new TopicPartition(orders + ".eu", 0);
         try (var admin = TestTopics.admin(broker)) {
             long middle = TestTopics.getValue(TestTopics.endOffsets(broker, orders), 0) / 2;
