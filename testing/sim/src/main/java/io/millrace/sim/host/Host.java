@@ -58,7 +58,7 @@ public final class Host {
                 simulation.eventQueue(),
                 TimeUnit.HOURS.toNanos(random.nextInt(MAX_CLOCK_OFFSET_HOURS)),
                 random.nextInt(-MAX_CLOCK_DRIFT_PPM, MAX_CLOCK_DRIFT_PPM + 1));
-        this.speed = new HostSpeed(random.split());
+        this.speed = new HostSpeed(simulation, random.split());
         this.namesAreJournaled = random.nextInt(3) > 0;
         this.disk = withTrace(new SimDisk(clock, random.split()));
     }

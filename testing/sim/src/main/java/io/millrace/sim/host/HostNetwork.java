@@ -145,6 +145,11 @@ public final class HostNetwork {
         List.copyOf(connections).forEach(SimConnection::onNetworkHealed);
     }
 
+    /// Whether frames wait for a retransmission, which may come seconds after the end of a network partition.
+    public boolean hasHeldBackFrames() {
+        return connections.stream().anyMatch(SimConnection::hasHeldBackFrames);
+    }
+
     /// Breaks a random connection.
     public void breakConnection() {
         if (!connections.isEmpty()) randomConnection().reset();

@@ -9,10 +9,12 @@ public final class HostSpeed {
     private static final long NS_PER_MICROSECOND = 1_000;
     private static final int TASKS_PER_STALL = 400;
 
+    private final SimulationContext simulation;
     private final RandomGenerator random;
     private int slowdown = 1;
 
-    HostSpeed(RandomGenerator random) {
+    HostSpeed(SimulationContext simulation, RandomGenerator random) {
+        this.simulation = simulation;
         this.random = random;
     }
 
@@ -33,7 +35,7 @@ public final class HostSpeed {
     /// The duration of one file I/O task.
     long diskTaskNs() {
         long usual = (30L + random.nextInt(400)) * NS_PER_MICROSECOND;
-        boolean isStalled = random.nextInt(TASKS_PER_STALL) == 0;
+        boolean isStalled = random.nextInt(TASKS_PER_STALL) == 0 && simulation.hasDiskStalls();
         return slowdown * (isStalled ? TimeUnit.MILLISECONDS.toNanos(20L + random.nextInt(600)) : usual);
     }
 }

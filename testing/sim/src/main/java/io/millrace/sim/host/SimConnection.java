@@ -184,6 +184,11 @@ final class SimConnection {
         network.remove(this);
     }
 
+    /// Whether frames wait for a retransmission.
+    boolean hasHeldBackFrames() {
+        return !toServer.heldBack.isEmpty() || !toClient.heldBack.isEmpty();
+    }
+
     /// A network partition has ended.
     void onNetworkHealed() {
         toServer.deliverHeldBackLater();

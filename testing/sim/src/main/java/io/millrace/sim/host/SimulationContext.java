@@ -25,6 +25,7 @@ public final class SimulationContext {
     private Runnable powerFailureOfAll = () -> {};
     private @Nullable Host currentHost;
     private boolean isHealed;
+    private boolean hasDiskStalls = true;
 
     /// @param trace receives a line for each event of interest; null for none
     public SimulationContext(SplittableRandom random, @Nullable Consumer<String> trace) {
@@ -116,6 +117,15 @@ public final class SimulationContext {
 
     public boolean isHealed() {
         return isHealed;
+    }
+
+    /// From now on no disk stalls. Otherwise a task of a healthy disk may take more than half a second.
+    public void endDiskStalls() {
+        hasDiskStalls = false;
+    }
+
+    boolean hasDiskStalls() {
+        return hasDiskStalls;
     }
 
     /// A loop has finished an iteration.

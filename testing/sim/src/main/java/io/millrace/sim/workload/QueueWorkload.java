@@ -107,7 +107,14 @@ final class QueueWorkload implements Workload {
         }
         var reading = context.newClient();
         for (var group : groups) reading.loop().execute(new SimDeadLetterReader(reading, group)::read);
-        whenAllAreDone(writer, () -> produceCalmly(writer, CALM_BATCHES));
+        context.simulation().endDiskStalls();
+        whenAllAreDone(writer, () -> whenRetransmitted(() -> produceCalmly(writer, CALM_BATCHES)));
+    }
+
+    /// Replication stands still until TCP has retransmitted what a network partition has held back.
+    private void whenRetransmitted(Runnable next) {
+        if (!context.simulation().network().hasHeldBackFrames()) next.run();
+        else client.schedule(POLL_INTERVAL_MS, () -> whenRetransmitted(next));
     }
 
     private void produceCalmly(IdempotentWriter writer, int batches) {
