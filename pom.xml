@@ -22,6 +22,7 @@
     <module>modules/logdir</module>
     <module>modules/log</module>
     <module>modules/net</module>
+    <module>modules/store</module>
     <module>modules/metadata</module>
     <module>modules/coordinator</module>
     <module>modules/registry</module>
@@ -29,6 +30,7 @@
     <module>modules/replica</module>
     <module>modules/quorum</module>
     <module>modules/client</module>
+    <module>modules/tiering</module>
     <module>modules/request</module>
     <module>modules/queue</module>
     <module>modules/broker</module>
@@ -96,6 +98,7 @@
       <dependency><groupId>io.millrace</groupId><artifactId>checker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>net</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>metadata</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>coordinator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>registry</artifactId><version>${project.version}</version></dependency>
@@ -103,6 +106,7 @@
       <dependency><groupId>io.millrace</groupId><artifactId>replica</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>tiering</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>queue</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>

@@ -30,6 +30,7 @@ final class ModuleRules {
             Map.entry("logdir", 1),
             Map.entry("log", 1),
             Map.entry("net", 1),
+            Map.entry("store", 1),
             Map.entry("metadata", 1),
             Map.entry("coordinator", 1),
             Map.entry("registry", 1),
@@ -37,6 +38,7 @@ final class ModuleRules {
             Map.entry("replica", 2),
             Map.entry("quorum", 2),
             Map.entry("client", 2),
+            Map.entry("tiering", 3),
             Map.entry("request", 3),
             Map.entry("queue", 3),
             Map.entry("broker", 3),
@@ -56,7 +58,7 @@ final class ModuleRules {
             "replica", Set.of("rpc"),
             "quorum", Set.of("rpc"),
             "queue", Set.of("request"),
-            "broker", Set.of("request", "queue"),
+            "broker", Set.of("request", "queue", "tiering"),
             "sim", Set.of("node"));
 
     /// Forbidden although the other module is in a lower layer.
@@ -222,6 +224,7 @@ final class ModuleRules {
             "rpc",
             "replica",
             "quorum",
+            "tiering",
             "request",
             "queue",
             "broker",

@@ -263,7 +263,8 @@ final class NodeServer implements AutoCloseable {
                 () -> LogDirUsage.of(logDirectories, quorum.image()),
                 LoggerFactory.getILoggerFactory() instanceof LoggerLevels levels ? levels : LoggerLevels.NONE,
                 tlsListeners.check(listeners::findLoginProblem),
-                Uuid::randomUuid);
+                Uuid::randomUuid,
+                null);
         var broker = BrokerRuntime.start(loops.all(), context, quorum, configs, brokerConfig);
         var shards = broker.shards();
         resources.push(() -> PartitionTasks.runOnEachLoop(shards, Shard::stop));

@@ -17,6 +17,7 @@ import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
 import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
 import io.millrace.metadata.controller.ReplicaCommand.ReplicaChange;
 import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
+import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.controller.TopicCommand.Assignment;
 import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.metadata.controller.TopicCommand.NewTopic;
@@ -24,6 +25,7 @@ import io.millrace.metadata.controller.TopicCommand.TopicRef;
 import io.millrace.metadata.image.AclCodec;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
+import io.millrace.metadata.image.RemoteLogCodec;
 import io.millrace.metadata.image.ValueCodecs;
 import java.util.List;
 
@@ -219,5 +221,24 @@ final class CommandValueCodecs {
 
     static NewAcl newAcl(FieldReader in) {
         return new NewAcl(in.uuid(), AclCodec.acl(in));
+    }
+
+    static void write(RemoteLogChange change, FieldWriter out) {
+        ValueCodecs.write(change.partition(), out);
+        out.number(change.leaderEpoch());
+        out.number(change.startOffset());
+        out.optional(change.replacement(), replacement -> {
+            out.number(replacement.expectedVersion());
+            out.optional(replacement.objects(), objects -> RemoteLogCodec.write(objects, out));
+        });
+    }
+
+    static RemoteLogChange remoteLogChange(FieldReader in) {
+        return new RemoteLogChange(
+                ValueCodecs.partitionId(in),
+                in.number(),
+                in.longNumber(),
+                in.optional(() ->
+                        new StoreCommand.Replacement(in.longNumber(), in.optional(() -> RemoteLogCodec.summary(in)))));
     }
 }

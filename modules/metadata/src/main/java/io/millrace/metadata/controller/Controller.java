@@ -67,6 +67,7 @@ public final class Controller {
             case RenewDelegationToken renew -> DelegationTokenRules.renew(image, renew, nowMs);
             case ExpireDelegationToken expire -> DelegationTokenRules.expire(image, expire, nowMs);
             case DeleteExpiredTokens() -> DelegationTokenRules.deleteExpired(image, nowMs);
+            case StoreCommand store -> StoreRules.decide(image, store);
             case HashImage() -> ClusterRules.hashImage(image);
             case AllocateNodeId allocate -> NodeRules.allocateId(image, allocate);
             case RegisterNode register -> NodeRules.register(image, register);

@@ -30,6 +30,8 @@ import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
 import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
+import io.millrace.metadata.controller.StoreCommand.AdvanceStoreClock;
+import io.millrace.metadata.controller.StoreCommand.UpdateRemoteLogs;
 import io.millrace.metadata.controller.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
@@ -41,6 +43,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.ProvenanceCodec;
+import io.millrace.metadata.image.RemoteLogCodec;
 import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.metadata.image.VersionedMessage;
 import java.nio.ByteBuffer;
@@ -85,6 +88,7 @@ public final class ControllerCommandCodec {
                     DeleteExpiredTokens _ -> ClusterLevel.MULTI_TENANCY;
             case ReportLostReplicas _, ReportReturnedReplicas _ -> ClusterLevel.LOG_DIRECTORIES;
             case AddDeadLetterSources _, ReportScannedDeadLetters _ -> ClusterLevel.PROVENANCE;
+            case StoreCommand _ -> ClusterLevel.OBJECT_STORAGE;
             case ElectLeaders election
             when election.kind() == ReplicaCommand.Election.RECOVERY -> ClusterLevel.RECOVERY;
             default -> ClusterLevel.INITIAL;
@@ -168,6 +172,15 @@ public final class ControllerCommandCodec {
                 out.number(partition);
                 out.list(claimed, out::text);
                 yield 41;
+            }
+            case UpdateRemoteLogs(int leader, var changes) -> {
+                out.number(leader);
+                out.list(changes, change -> CommandValueCodecs.write(change, out));
+                yield 42;
+            }
+            case AdvanceStoreClock(var clock) -> {
+                RemoteLogCodec.write(clock, out);
+                yield 43;
             }
             case DeleteTopics(var topics) -> {
                 out.list(topics, topic -> CommandValueCodecs.write(topic, out));
@@ -324,6 +337,8 @@ public final class ControllerCommandCodec {
             case 33 ->
                 new ReportReturnedReplicas(
                         in.number(), in.uuid(), in.list(() -> CommandValueCodecs.returnedReplica(in)));
+            case 42 -> new UpdateRemoteLogs(in.number(), in.list(() -> CommandValueCodecs.remoteLogChange(in)));
+            case 43 -> new AdvanceStoreClock(RemoteLogCodec.clock(in));
             case 40 ->
                 new AddDeadLetterSources(
                         in.text(), in.list(() -> ProvenanceCodec.source(in)), in.optional(() -> createTopics(in)));

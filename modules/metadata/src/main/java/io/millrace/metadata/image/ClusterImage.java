@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Collections returned by an image are unmodifiable and in no particular order.
 public final class ClusterImage {
 
-    public static final ClusterImage EMPTY =
-            new ClusterImage(0, ClusterProperties.NONE, Map.of(), TopicsImage.NONE, Map.of(), AccessControlImage.NONE);
+    public static final ClusterImage EMPTY = new ClusterImage(
+            0, ClusterProperties.NONE, Map.of(), TopicsImage.NONE, Map.of(), AccessControlImage.NONE, RemoteLogs.NONE);
 
     private final long index;
     private final ClusterProperties properties;
@@ -28,6 +28,7 @@ public final class ClusterImage {
     private final TopicsImage topics;
     private final Map<ConfigResource, Map<String, String>> configs;
     private final AccessControlImage accessControl;
+    private final RemoteLogs remoteLogs;
 
     /// The result of [#hash]; null until it is needed. Threads that compute it at the same time get the same value.
     private @Nullable Long hash;
@@ -38,13 +39,15 @@ public final class ClusterImage {
             Map<Integer, Node> nodes,
             TopicsImage topics,
             Map<ConfigResource, Map<String, String>> configs,
-            AccessControlImage accessControl) {
+            AccessControlImage accessControl,
+            RemoteLogs remoteLogs) {
         this.index = index;
         this.properties = properties;
         this.nodes = nodes;
         this.topics = topics;
         this.configs = configs;
         this.accessControl = accessControl;
+        this.remoteLogs = remoteLogs;
     }
 
     /// Applies `records` and returns the new image; `newIndex` is the index of the last record.
@@ -96,6 +99,11 @@ public final class ClusterImage {
 
     public AccessControlImage accessControl() {
         return accessControl;
+    }
+
+    /// What partitions have in the object store.
+    public RemoteLogs remoteLogs() {
+        return remoteLogs;
     }
 
     public Optional<Topic> topic(String name) {

@@ -19,8 +19,10 @@ import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
 import io.millrace.metadata.image.MetadataRecord.QuotaUnset;
+import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
 import io.millrace.metadata.image.MetadataRecord.ScramUnset;
+import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
@@ -59,6 +61,7 @@ final class ClusterImageBuilder {
     private @Nullable Map<Uuid, DelegationToken> tokens;
     private ViewsImage views;
     private Provenance provenance;
+    private final RemoteLogs.Builder remoteLogs;
 
     /// Whether a record may have changed the contents.
     private boolean hasChanges;
@@ -74,6 +77,7 @@ final class ClusterImageBuilder {
         this.accessControl = before.accessControl();
         this.views = before.topicsImage().views();
         this.provenance = before.provenance();
+        this.remoteLogs = new RemoteLogs.Builder(before.remoteLogs());
     }
 
     void add(MetadataRecord record) {
@@ -134,6 +138,11 @@ final class ClusterImageBuilder {
                 check(hasTopic(id), "there is no topic " + id);
                 provenance = provenance.with(id, sources);
             }
+            case RemoteLogSet(var partition, var log) -> {
+                check(hasTopic(partition.topicId()), "there is no topic " + partition.topicId());
+                remoteLogs.set(partition, log);
+            }
+            case StoreClockSet(var clock) -> remoteLogs.setClock(clock);
             case ConfigSet(var resource, var name, var value) ->
                 changeConfigs(resource, settings -> settings.put(name, value));
             case ConfigUnset(var resource, var name) -> changeConfigs(resource, settings -> settings.remove(name));
@@ -180,7 +189,8 @@ final class ClusterImageBuilder {
                 nodes == null ? before.nodeMap() : Collections.unmodifiableMap(nodes),
                 buildTopics(),
                 configs == null ? before.configMaps() : Collections.unmodifiableMap(configs),
-                buildAccessControl());
+                buildAccessControl(),
+                remoteLogs.build());
     }
 
     @SuppressWarnings("ReferenceEquality") // images share the views and the provenance until they change
@@ -239,6 +249,7 @@ final class ClusterImageBuilder {
         existing.ifPresent(topic -> deletedTopics.put(id, topic));
         deletedIds.add(id);
         provenance = provenance.without(id);
+        remoteLogs.removeTopic(id);
         for (var view : views.ofSource(id)) provenance = provenance.without(view.id());
         views = views.withoutSource(id);
         removeConfigs(ConfigResource.topic(name));

@@ -50,7 +50,10 @@ public enum ClusterLevel {
     /// Share groups store which records are finished as a set, dead letters can be sent back to one group, and
     /// workers lease records over HTTP. Older releases would deliver finished records again, and take a batch for
     /// one group for a transaction marker.
-    QUEUES(12);
+    QUEUES(12),
+
+    /// Partitions may have records in an object store. Older releases cannot read where they are.
+    OBJECT_STORAGE(13);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -73,7 +76,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = QUEUES;
+    public static final ClusterLevel NEWEST = OBJECT_STORAGE;
 
     private final short number;
 

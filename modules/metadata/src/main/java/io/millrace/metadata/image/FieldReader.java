@@ -15,7 +15,7 @@ public final class FieldReader {
 
     private final ByteBuffer bytes;
 
-    FieldReader(ByteBuffer bytes) {
+    public FieldReader(ByteBuffer bytes) {
         this.bytes = bytes;
     }
 

@@ -13,17 +13,21 @@ import io.millrace.metadata.image.MetadataRecord.NodeRemoved;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
+import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
+import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
+import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Converts an image to the records that rebuild it: the content of a snapshot.
 final class ImageRecords {
@@ -60,6 +64,7 @@ final class ImageRecords {
                 .forEach((id, creator) -> records.add(new ViewCreatorSet(id, creator)));
         sorted(image.provenance().deadLetterTopics())
                 .forEach((id, sources) -> records.add(new DeadLetterSourcesSet(id, sources)));
+        addRemoteLogs(image.remoteLogs(), records);
         sorted(image.configMaps())
                 .forEach((resource, settings) ->
                         sorted(settings).forEach((name, value) -> records.add(new ConfigSet(resource, name, value))));
@@ -75,6 +80,13 @@ final class ImageRecords {
                 .values()
                 .forEach(token -> records.add(new DelegationTokenSet(token)));
         return List.copyOf(records);
+    }
+
+    private static void addRemoteLogs(RemoteLogs logs, List<MetadataRecord> records) {
+        if (!logs.clock().equals(StoreClock.NONE)) records.add(new StoreClockSet(logs.clock()));
+        for (var topic : new TreeSet<>(logs.topics()))
+            logs.ofTopic(topic)
+                    .forEach((index, log) -> records.add(new RemoteLogSet(new PartitionId(topic, index), log)));
     }
 
     private static <K extends Comparable<? super K>, V> Map<K, V> sorted(Map<K, V> map) {

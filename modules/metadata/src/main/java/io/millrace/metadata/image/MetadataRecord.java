@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.model.PartitionId;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Client;
 import java.util.List;
@@ -66,6 +67,12 @@ public sealed interface MetadataRecord {
 
     /// A dead-letter topic has further sources; replaces its previous sources.
     record DeadLetterSourcesSet(Uuid topic, DeadLetterSources sources) implements MetadataRecord {}
+
+    /// What a partition has in the object store changed, or its start offset did.
+    record RemoteLogSet(PartitionId partition, RemoteLog log) implements MetadataRecord {}
+
+    /// The clock of the object store advanced, or a backup is complete.
+    record StoreClockSet(StoreClock clock) implements MetadataRecord {}
 
     record ConfigSet(ConfigResource resource, String name, String value) implements MetadataRecord {}
 

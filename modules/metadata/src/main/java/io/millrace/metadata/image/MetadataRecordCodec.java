@@ -19,8 +19,10 @@ import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
 import io.millrace.metadata.image.MetadataRecord.QuotaUnset;
+import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
 import io.millrace.metadata.image.MetadataRecord.ScramUnset;
+import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
@@ -40,7 +42,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 28;
+    private static final int LAST_TYPE = 30;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -241,6 +243,15 @@ public final class MetadataRecordCodec {
                 ProvenanceCodec.write(sources, out);
                 yield 28;
             }
+            case RemoteLogSet(var partition, var log) -> {
+                ValueCodecs.write(partition, out);
+                RemoteLogCodec.write(log, out);
+                yield 29;
+            }
+            case StoreClockSet(var clock) -> {
+                RemoteLogCodec.write(clock, out);
+                yield 30;
+            }
         };
     }
 
@@ -298,6 +309,8 @@ public final class MetadataRecordCodec {
             case 26 -> new ViewDeleted(in.uuid());
             case 27 -> new ViewCreatorSet(in.uuid(), new Client(in.text(), in.text()));
             case 28 -> new DeadLetterSourcesSet(in.uuid(), ProvenanceCodec.sources(in));
+            case 29 -> new RemoteLogSet(ValueCodecs.partitionId(in), RemoteLogCodec.log(in));
+            case 30 -> new StoreClockSet(RemoteLogCodec.clock(in));
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

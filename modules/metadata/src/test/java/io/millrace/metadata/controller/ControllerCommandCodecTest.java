@@ -89,14 +89,19 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.Endpoint;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.QuotaEntity;
 import io.millrace.metadata.image.ReplicaMove;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
+import io.millrace.metadata.image.StoreClock;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Seeds;
 import io.millrace.model.access.Acl;
@@ -224,7 +229,28 @@ class ControllerCommandCodecTest {
                     List.of(new DeadLetterSource(DeadLetterSource.Kind.CONSUMED, "a", "orders", ID, "orders.eu")),
                     new CreateTopics(
                             List.of(TestController.topic("dlq.a", 1, 1)), new CreationDefaults(1, -1), 7, false)),
-            new ReportScannedDeadLetters(ID, 3, List.of("orders")));
+            new ReportScannedDeadLetters(ID, 3, List.of("orders")),
+            new StoreCommand.AdvanceStoreClock(new StoreClock(3, 2, 1)),
+            new StoreCommand.UpdateRemoteLogs(
+                    1,
+                    List.of(
+                            new StoreCommand.RemoteLogChange(new PartitionId(ID, 0), 3, 5, null),
+                            new StoreCommand.RemoteLogChange(
+                                    new PartitionId(ID, 1), 3, 5, new StoreCommand.Replacement(1, null)),
+                            new StoreCommand.RemoteLogChange(
+                                    new PartitionId(ID, 2),
+                                    3,
+                                    5,
+                                    new StoreCommand.Replacement(
+                                            1,
+                                            new ManifestSummary(
+                                                    new ObjectRef(new ObjectId(3, -1), 100, 7),
+                                                    new OffsetRange(4, 10),
+                                                    3,
+                                                    1,
+                                                    50,
+                                                    new ManifestSummary.Oldest(10, 50, 20),
+                                                    new ManifestSummary.Compaction(4, 50, 20, 30)))))));
 
     private static final List<ControllerResponse> RESPONSES = List.of(
             new Refused(Errors.NOT_CONTROLLER, "There is none."),

@@ -33,6 +33,7 @@ class ClusterLevelTest {
         assertEquals(10, ClusterLevel.SHARED_VIEWS.number());
         assertEquals(11, ClusterLevel.RECOVERY.number());
         assertEquals(12, ClusterLevel.QUEUES.number());
+        assertEquals(13, ClusterLevel.OBJECT_STORAGE.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 

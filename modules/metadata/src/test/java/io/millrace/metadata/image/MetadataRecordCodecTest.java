@@ -32,6 +32,8 @@ import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Seeds;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
@@ -142,6 +144,23 @@ class MetadataRecordCodecTest {
             Map.entry(
                     new ViewCreatorSet(ID, new Client("U:a", "h")),
                     "1b011601020304050607081112131415161718" + "03553a61" + "0168"),
+            Map.entry(
+                    new MetadataRecord.RemoteLogSet(
+                            new PartitionId(ID, 0),
+                            new RemoteLog(
+                                    1,
+                                    5,
+                                    new ManifestSummary(
+                                            new ObjectRef(new ObjectId(3, -1), 100, 7),
+                                            new OffsetRange(4, 10),
+                                            3,
+                                            1,
+                                            50,
+                                            new ManifestSummary.Oldest(10, 50, 20),
+                                            new ManifestSummary.Compaction(4, 50, 20, 30)))),
+                    "1d012401020304050607081112131415161718" + "00" + "020a01" + "0601640e" + "080c060264" + "146428"
+                            + "0864283c"),
+            Map.entry(new MetadataRecord.StoreClockSet(new StoreClock(3, 2, 1)), "1e0103060402"),
             Map.entry(
                     new DeadLetterSourcesSet(
                             ID,

@@ -34,6 +34,7 @@ import io.millrace.request.login.DelegationTokenSecrets;
 import io.millrace.request.login.PasswordChecks;
 import io.millrace.request.login.SaslLogin;
 import io.millrace.rpc.PeerHandler;
+import io.millrace.tiering.TieringRuntime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -51,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 /// @param transactions          the transaction coordinator
 /// @param shares                the share coordinator
 /// @param delays                delivers records later
+/// @param tiering               uses the object store; null if the node has none
 /// @param frameHandler          handles Kafka requests
 /// @param nodeFrameHandler      the same for other nodes, which access control does not limit
 /// @param saslFrameHandlers     creates a handler for a listener where clients must log in
@@ -61,6 +63,7 @@ public record BrokerRuntime(
         TransactionCoordinator transactions,
         ShareCoordinator shares,
         DelayRuntime delays,
+        @Nullable TieringRuntime tiering,
         FrameHandler frameHandler,
         FrameHandler nodeFrameHandler,
         BiFunction<Supplier<SaslLogin.Settings>, PasswordChecks, FrameHandler> saslFrameHandlers,
@@ -81,6 +84,7 @@ public record BrokerRuntime(
     /// @param loggerLevels           the levels of this process's loggers
     /// @param settingsCheck          checks changes of this node's settings
     /// @param idGenerator            generates a new unique id on each call
+    /// @param tiering                the object store; null if the node has none
     public record Config(
             GroupCoordinatorConfig groups,
             TxnCoordinatorConfig transactions,
@@ -92,7 +96,8 @@ public record BrokerRuntime(
             Supplier<List<DiskUsage>> logDirs,
             LoggerLevels loggerLevels,
             NodeSettingsCheck settingsCheck,
-            Supplier<Uuid> idGenerator) {}
+            Supplier<Uuid> idGenerator,
+            TieringRuntime.@Nullable Setup tiering) {}
 
     /// Creates the broker on these event loops and starts its background tasks. From then on it follows the
     /// cluster metadata, in later iterations of the loops. Does not block.
@@ -105,6 +110,9 @@ public record BrokerRuntime(
         var shares = new ShareCoordinator(context, shards, config.shares());
         var delays = new DelayRuntime(context, shards, quorum, configs, config.idGenerator());
         shards.setExtensions(List.of(PartitionViews.factory(context, shards), delays.extensionFactory()));
+        var tiering = config.tiering() == null
+                ? null
+                : new TieringRuntime(config.tiering(), context, shards, config.idGenerator());
         var groups = new GroupCoordinator(context, shards, config.groups(), shares.stateStore());
         var apis = new ApiTable(new BrokerContext(
                 context,
@@ -130,6 +138,7 @@ public record BrokerRuntime(
             transactions.onMetadataUpdate(shard);
             shares.onMetadataUpdate(shard);
             delays.onMetadataUpdate(shard);
+            if (tiering != null) tiering.onMetadataUpdate(shard, before);
             deadLetterScans.of(shard).onMetadataUpdate();
         });
         PartitionTasks.startRetention(shards, config.retentionCheckInterval());
@@ -146,6 +155,7 @@ public record BrokerRuntime(
                 transactions,
                 shares,
                 delays,
+                tiering,
                 handler,
                 handler.forNodes(),
                 (logins, checks) ->

@@ -405,7 +405,8 @@ final class ClusterNode {
                             () -> List.of(new DiskUsage(DATA_DIR, -1, -1, logDirectories.status())),
                             LoggerLevels.NONE,
                             NodeSettingsCheck.NONE,
-                            this::newId));
+                            this::newId,
+                            null));
             brokerRuntime = broker;
             whenAllLoopsHaveImage(broker, quorum.image().index(), () -> {
                 peerServer.registerHandler(PeerApi.DURABLE_OFFSETS, broker.durableOffsetsHandler());

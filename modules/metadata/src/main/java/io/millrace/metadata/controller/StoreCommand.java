@@ -1,0 +1,35 @@
+package io.millrace.metadata.controller;
+
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.StoreClock;
+import io.millrace.model.PartitionId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Commands about the object store. Repeating them does no harm, and the sender sees their outcome in the image.
+public sealed interface StoreCommand extends ControllerCommand {
+
+    /// A leader changes the remote logs of its partitions. Changes of another leader epoch have no effect.
+    record UpdateRemoteLogs(int leader, List<RemoteLogChange> changes) implements StoreCommand {
+
+        public UpdateRemoteLogs {
+            changes = List.copyOf(changes);
+        }
+    }
+
+    /// @param startOffset the start offset advances to it, unless it is later already
+    /// @param replacement null if the objects stay
+    record RemoteLogChange(
+            PartitionId partition,
+            int leaderEpoch,
+            long startOffset,
+            @Nullable Replacement replacement) {}
+
+    /// Other objects for a remote log, provided that it still has `expectedVersion`.
+    ///
+    /// @param objects null for none
+    record Replacement(long expectedVersion, @Nullable ManifestSummary objects) {}
+
+    /// Advances the [StoreClock]; see [StoreClock#merge].
+    record AdvanceStoreClock(StoreClock clock) implements StoreCommand {}
+}

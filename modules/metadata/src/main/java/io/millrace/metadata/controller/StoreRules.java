@@ -1,0 +1,75 @@
+package io.millrace.metadata.controller;
+
+import io.millrace.metadata.controller.StoreCommand.AdvanceStoreClock;
+import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
+import io.millrace.metadata.controller.StoreCommand.UpdateRemoteLogs;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
+import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.StoreClock;
+import io.millrace.model.PartitionId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Decides changes of remote logs and of the clock of the object store.
+///
+/// Invariants: only the leader of the current epoch changes a remote log; neither its start nor its end goes back;
+/// its objects begin at or before its start.
+final class StoreRules {
+
+    private StoreRules() {}
+
+    static ControllerResult decide(ClusterImage image, StoreCommand command) {
+        if (!image.level().includes(ClusterLevel.OBJECT_STORAGE))
+            return ControllerResult.responseOnly(new ControllerResponse.Refused(
+                    Errors.UNSUPPORTED_VERSION, "the upgrade of the cluster is not complete"));
+        var records = switch (command) {
+            case UpdateRemoteLogs update -> update(image, update);
+            case AdvanceStoreClock(var clock) -> advance(image.remoteLogs().clock(), clock);
+        };
+        return new ControllerResult(records, new ControllerResponse.Done());
+    }
+
+    private static List<MetadataRecord> advance(StoreClock before, StoreClock proposed) {
+        var after = before.merge(proposed);
+        return after.equals(before) ? List.of() : List.of(new StoreClockSet(after));
+    }
+
+    private static List<MetadataRecord> update(ClusterImage image, UpdateRemoteLogs command) {
+        var changed = new LinkedHashMap<PartitionId, RemoteLog>();
+        for (var change : command.changes()) {
+            if (!isLeader(image, command.leader(), change)) continue;
+            var before =
+                    changed.getOrDefault(change.partition(), image.remoteLogs().of(change.partition()));
+            var after = apply(before, change);
+            if (!after.equals(before)) changed.put(change.partition(), after);
+        }
+        var records = new ArrayList<MetadataRecord>();
+        changed.forEach((partition, log) -> records.add(new RemoteLogSet(partition, log)));
+        return records;
+    }
+
+    private static boolean isLeader(ClusterImage image, int node, RemoteLogChange change) {
+        return image.partition(change.partition())
+                .filter(state -> state.leader() == node && state.leaderEpoch() == change.leaderEpoch())
+                .isPresent();
+    }
+
+    /// A change is applied whole or not at all.
+    private static RemoteLog apply(RemoteLog before, RemoteLogChange change) {
+        long start = Math.max(before.startOffset(), change.startOffset());
+        var replacement = change.replacement();
+        if (replacement == null) return new RemoteLog(before.version(), start, before.objects());
+        if (replacement.expectedVersion() != before.version()) return before;
+        var objects = replacement.objects();
+        var after = new RemoteLog(before.version() + 1, start, objects);
+        boolean isValid =
+                objects == null || (objects.offsets().first() <= start && after.endOffset() >= before.endOffset());
+        return isValid ? after : before;
+    }
+}

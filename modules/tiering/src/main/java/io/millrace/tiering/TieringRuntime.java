@@ -1,0 +1,92 @@
+package io.millrace.tiering;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Node;
+import io.millrace.replica.PerShard;
+import io.millrace.replica.Shard;
+import io.millrace.replica.ShardContext;
+import io.millrace.replica.Shards;
+import io.millrace.store.ObjectStore;
+import io.millrace.tiering.access.MeteredStore;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.access.StoreCheck;
+import io.millrace.tiering.access.TieringConfig;
+import io.millrace.tiering.backup.BackupSchedule;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
+
+/// The tiering of one node: connects the object store with the partitions of each event loop.
+public final class TieringRuntime {
+
+    /// The object store of a node, and how to use it.
+    public record Setup(ObjectStore store, TieringConfig config) {}
+
+    private final MeteredStore store;
+    private final StoreCheck check;
+    private final PerShard<StoreAccess> access;
+    private final StoreAccess first;
+    private final BackupSchedule backups;
+
+    /// Nothing is sent to the store before the first metadata arrives.
+    ///
+    /// @param idGenerator generates a new unique id on each call
+    public TieringRuntime(Setup setup, ShardContext context, Shards shards, Supplier<Uuid> idGenerator) {
+        this.store = new MeteredStore(setup.store(), context.metrics());
+        this.check = new StoreCheck(
+                store, setup.config(), shards.all().getFirst().loop(), context.clock(), context.nodeId());
+        this.access = new PerShard<>(
+                shards,
+                shard -> new StoreAccess(shard, context, store, check, setup.config(), seed(idGenerator.get())));
+        this.first = access.all().getFirst();
+        this.backups = new BackupSchedule(first);
+        context.metrics()
+                .gauge(
+                        "millrace_object_store_usable",
+                        "Whether the last check of the object store succeeded: 0 or 1",
+                        () -> check.status().isUsable() ? 1 : 0);
+    }
+
+    private static long seed(Uuid id) {
+        return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
+    }
+
+    /// Runs on the loop of `shard`, after it has applied a new image.
+    public void onMetadataUpdate(Shard shard, ClusterImage before) {
+        boolean isFirstImage =
+                before.clusterId().isEmpty() && !shard.image().clusterId().isEmpty();
+        access.of(shard).time().onImage(shard.image(), isFirstImage);
+        if (shard != first.shard()) return;
+        if (isFirstImage) {
+            check.start(shard.image().clusterId());
+            scheduleTick();
+        }
+        if (isResponsible(shard.image()) && !isResponsible(before)) backups.tick();
+    }
+
+    private void scheduleTick() {
+        first.loop().schedule(first.config().tick().toNanos(), () -> {
+            scheduleTick();
+            if (isResponsible(first.image())) backups.tick();
+        });
+    }
+
+    /// Whether this node does the work that belongs to no partition: as the active node with the lowest id.
+    private boolean isResponsible(ClusterImage image) {
+        if (first.config().isReadOnly() || !image.level().includes(ClusterLevel.OBJECT_STORAGE)) return false;
+        int lowest = image.nodes().stream()
+                .filter(Node::isActive)
+                .mapToInt(Node::id)
+                .min()
+                .orElse(-1);
+        return lowest == first.context().nodeId();
+    }
+
+    public MeteredStore store() {
+        return store;
+    }
+
+    public StoreCheck check() {
+        return check;
+    }
+}

@@ -1,0 +1,76 @@
+package io.millrace.tiering.access;
+
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.model.PartitionId;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.Uuid;
+
+/// The layout of the store:
+///
+/// ```
+/// cluster                                              the id of the cluster that owns the store
+/// checks/<node>                                        written and deleted by the check at each start
+/// backups/...                                          metadata, group offsets and schemas
+/// topics/<topic id>/<partition>/<epoch>-<nonce>.log    record batches; also .manifest and .page
+/// ```
+public final class ObjectKeys {
+
+    public static final String OWNER = "cluster";
+    public static final String CHECKS = "checks/";
+    public static final String BACKUPS = "backups/";
+    public static final String TOPICS = "topics/";
+
+    /// What an object of a partition contains.
+    public enum Kind {
+        LOG(".log"),
+        MANIFEST(".manifest"),
+        PAGE(".page");
+
+        private final String suffix;
+
+        Kind(String suffix) {
+            this.suffix = suffix;
+        }
+    }
+
+    private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-9a-f]{16})\\.(log|manifest|page)");
+    private static final Pattern TOPIC = Pattern.compile(TOPICS + "([0-9a-f]{16})([0-9a-f]{16})/");
+    private static final HexFormat HEX = HexFormat.of();
+
+    private ObjectKeys() {}
+
+    public static String of(PartitionId partition, ObjectId id, Kind kind) {
+        return prefix(partition)
+                + String.format(Locale.ROOT, "%010d-%016x", id.leaderEpoch(), id.nonce())
+                + kind.suffix;
+    }
+
+    public static String prefix(PartitionId partition) {
+        return prefix(partition.topicId()) + partition.index() + "/";
+    }
+
+    /// The id is in hexadecimal, because a folder may not tell upper from lower case.
+    public static String prefix(Uuid topic) {
+        return TOPICS + HEX.toHexDigits(topic.getMostSignificantBits())
+                + HEX.toHexDigits(topic.getLeastSignificantBits()) + "/";
+    }
+
+    /// The topic that a key or a prefix belongs to; empty if it belongs to none.
+    public static Optional<Uuid> topicOf(String key) {
+        var match = TOPIC.matcher(key);
+        if (!match.lookingAt()) return Optional.empty();
+        return Optional.of(
+                new Uuid(HexFormat.fromHexDigitsToLong(match.group(1)), HexFormat.fromHexDigitsToLong(match.group(2))));
+    }
+
+    /// The id in the last part of a key; empty if no node writes such a name.
+    public static Optional<ObjectId> idOf(String key) {
+        var match = NAME.matcher(key.substring(key.lastIndexOf('/') + 1));
+        if (!match.matches() || Long.parseLong(match.group(1)) > Integer.MAX_VALUE) return Optional.empty();
+        return Optional.of(
+                new ObjectId(Integer.parseInt(match.group(1)), HexFormat.fromHexDigitsToLong(match.group(2))));
+    }
+}

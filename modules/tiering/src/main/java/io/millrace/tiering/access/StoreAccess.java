@@ -1,0 +1,133 @@
+package io.millrace.tiering.access;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.model.Promise;
+import io.millrace.net.Loop;
+import io.millrace.replica.Shard;
+import io.millrace.replica.ShardContext;
+import io.millrace.replica.Shards;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import java.io.IOException;
+import java.util.SplittableRandom;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What tiering uses on one event loop. Belongs to that loop.
+public final class StoreAccess {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreAccess.class);
+    private static final long FIRST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final Shard shard;
+    private final ShardContext context;
+    private final ObjectStore store;
+    private final StoreCheck check;
+    private final TieringConfig config;
+    private final StoreTime time;
+    private final SplittableRandom random;
+
+    /// @param seed differs between loops, nodes and starts
+    public StoreAccess(
+            Shard shard, ShardContext context, ObjectStore store, StoreCheck check, TieringConfig config, long seed) {
+        this.shard = shard;
+        this.context = context;
+        this.store = store;
+        this.check = check;
+        this.config = config;
+        this.time = new StoreTime(context.clock(), config.tick());
+        this.random = new SplittableRandom(seed);
+    }
+
+    /// An id that no object has.
+    public ObjectId newId(int leaderEpoch) {
+        return new ObjectId(leaderEpoch, random.nextLong());
+    }
+
+    /// How long to wait after `failures` failures in a row, at least 1: twice as long each time, with jitter.
+    public long backoffNs(int failures) {
+        long limitNs = Math.min(MAX_RETRY_NS, FIRST_RETRY_NS << Math.min(failures - 1, 16));
+        return random.nextLong(limitNs / 2, limitNs);
+    }
+
+    /// Completes on this loop after `delayNs`.
+    public Promise<Boolean> after(long delayNs) {
+        if (delayNs <= 0) return Promise.completed(true);
+        var promise = new Promise<Boolean>();
+        loop().schedule(delayNs, () -> promise.complete(true));
+        return promise;
+    }
+
+    /// Work that reads or writes files, or takes long.
+    @FunctionalInterface
+    public interface BlockingWork<T> {
+        StoreResult<T> run() throws IOException;
+    }
+
+    /// Runs `work` on a file thread; the promise completes on this loop. An error of the disk is a failure of
+    /// the kind [StoreFailure.Kind#UNAVAILABLE].
+    public <T> Promise<StoreResult<T>> onFileThread(BlockingWork<T> work) {
+        var promise = new Promise<StoreResult<T>>();
+        try {
+            context.logDirectories().runOnFileThread(() -> {
+                var result = run(work);
+                Shards.execute(shard, () -> promise.complete(result));
+            });
+            return promise;
+        } catch (RejectedExecutionException e) {
+            return Promise.completed(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, "the file threads are busy"));
+        }
+    }
+
+    private static <T> StoreResult<T> run(BlockingWork<T> work) {
+        try {
+            return work.run();
+        } catch (IOException e) {
+            return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            LOG.error("a file task of the object store failed unexpectedly", e);
+            return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, e.toString());
+        }
+    }
+
+    public Shard shard() {
+        return shard;
+    }
+
+    public Loop loop() {
+        return shard.loop();
+    }
+
+    public ClusterImage image() {
+        return shard.image();
+    }
+
+    public ShardContext context() {
+        return context;
+    }
+
+    public long nowNs() {
+        return context.clock().monotonicNs();
+    }
+
+    public ObjectStore store() {
+        return store;
+    }
+
+    public StoreCheck check() {
+        return check;
+    }
+
+    public TieringConfig config() {
+        return config;
+    }
+
+    public StoreTime time() {
+        return time;
+    }
+}

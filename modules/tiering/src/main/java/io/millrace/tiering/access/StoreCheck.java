@@ -1,0 +1,151 @@
+package io.millrace.tiering.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.model.Clock;
+import io.millrace.model.Promise;
+import io.millrace.net.Loop;
+import io.millrace.store.Listing;
+import io.millrace.store.ObjectBody;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tests in the background that the store works, and that it belongs to this cluster: at the start with a request
+/// of each kind, and from then on by reading the owner. The first cluster that finds no owner becomes it.
+///
+/// Runs on one event loop; any thread may ask for the result.
+public final class StoreCheck {
+
+    /// The result of the last check.
+    ///
+    /// @param problem what is wrong and what to do; empty if the store works
+    public record Status(String problem) {
+
+        public boolean isUsable() {
+            return problem.isEmpty();
+        }
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreCheck.class);
+    private static final Status UNCHECKED = new Status("the store has not responded yet");
+    private static final long FIRST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MAX_OWNER_BYTES = 1_024;
+
+    private final ObjectStore store;
+    private final TieringConfig config;
+    private final Loop loop;
+    private final Clock clock;
+    private final int nodeId;
+    private long retryNs = FIRST_RETRY_NS;
+    private boolean hasTriedAllRequests;
+
+    // written by `loop`, read by all loops and by the thread that collects metrics
+    private volatile Status status = UNCHECKED;
+    private volatile boolean isOwner;
+    private volatile long confirmedNs;
+
+    public StoreCheck(ObjectStore store, TieringConfig config, Loop loop, Clock clock, int nodeId) {
+        this.store = store;
+        this.config = config;
+        this.loop = loop;
+        this.clock = clock;
+        this.nodeId = nodeId;
+    }
+
+    public Status status() {
+        return status;
+    }
+
+    /// Whether the store was this cluster's when it last responded.
+    public boolean mayWrite() {
+        return isOwner;
+    }
+
+    /// Whether that was so a moment ago. A cluster that was restored from the store needs objects that this
+    /// cluster would delete, but only after the delay of deletions.
+    public boolean mayDelete() {
+        return isOwner && clock.monotonicNs() - confirmedNs < 2 * config.tick().toNanos();
+    }
+
+    /// Checks now and from then on. Runs on the loop.
+    public void start(String clusterId) {
+        long startedNs = clock.monotonicNs();
+        check(clusterId, startedNs).thenAccept(result -> {
+            report(
+                    result instanceof StoreResult.Failed<Boolean>(var failure)
+                            ? new Status(failure.message())
+                            : new Status(""));
+            retryNs = status.isUsable() ? FIRST_RETRY_NS : Math.min(2 * retryNs, MAX_RETRY_NS);
+            loop.schedule(status.isUsable() ? config.tick().toNanos() : retryNs, () -> start(clusterId));
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> check(String clusterId, long startedNs) {
+        if (config.isReadOnly()) return readOwner().map(result -> result.map(_ -> true));
+        return StoreResult.then(readOrClaimOwner(clusterId), owner -> {
+            isOwner = owner.equals(clusterId) && hasTriedAllRequests;
+            if (!owner.equals(clusterId)) return Promise.completed(belongsTo(owner));
+            confirmedNs = startedNs;
+            return hasTriedAllRequests ? Promise.completed(StoreResult.of(true)) : tryAllRequests();
+        });
+    }
+
+    private static StoreResult<Boolean> belongsTo(String owner) {
+        return StoreResult.failed(
+                StoreFailure.Kind.REFUSED,
+                "it belongs to cluster " + owner.replaceAll("[^\\w-]", "?")
+                        + ". Choose another prefix; or, on empty machines, restore that cluster with --restore-from");
+    }
+
+    private Promise<StoreResult<String>> readOwner() {
+        return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop)
+                .map(result ->
+                        result.map(bytes -> UTF_8.decode(bytes).toString().strip()));
+    }
+
+    /// The owner is read again after it was written: of two clusters that start together, the last one wins.
+    private Promise<StoreResult<String>> readOrClaimOwner(String clusterId) {
+        return readOwner().flatMap(result -> {
+            if (!(result instanceof StoreResult.Failed<String>(var failure))
+                    || failure.kind() != StoreFailure.Kind.NOT_FOUND) return Promise.completed(result);
+            var owner = ObjectBody.of((clusterId + "\n").getBytes(UTF_8));
+            return StoreResult.then(store.put(ObjectKeys.OWNER, owner, loop), _ -> readOwner());
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> tryAllRequests() {
+        var key = ObjectKeys.CHECKS + nodeId;
+        var bytes = "Millrace checks that it can write, read, list and delete objects.\n".getBytes(UTF_8);
+        var read = StoreResult.then(
+                store.put(key, ObjectBody.of(bytes), loop), _ -> store.get(key, 1, bytes.length - 2, loop));
+        var listed = StoreResult.then(
+                read,
+                range -> range.equals(ByteBuffer.wrap(bytes, 1, bytes.length - 2))
+                        ? store.list(ObjectKeys.CHECKS, "", loop)
+                        : Promise.completed(StoreResult.<Listing>failed(
+                                StoreFailure.Kind.INVALID, "it returns other bytes than were written")));
+        return StoreResult.then(listed, _ -> store.delete(key, loop))
+                .map(result -> result.map(_ -> {
+                    hasTriedAllRequests = true;
+                    isOwner = true;
+                    return true;
+                }));
+    }
+
+    private void report(Status found) {
+        if (found.equals(status)) return;
+        status = found;
+        if (found.isUsable()) LOG.info("the object store {} works", store.location());
+        else
+            LOG.error(
+                    "the object store {} cannot be used: {}. Records stay on the local disks meanwhile",
+                    store.location(),
+                    found.problem());
+    }
+}
