@@ -203,11 +203,24 @@ public record ConfigKey<T>(
         try {
             value = parser.parse(text.trim());
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("%s: '%s' %s".formatted(name, text, e.getMessage()), e);
+            throw new IllegalArgumentException(
+                    "%s: '%s' %s".formatted(name, withoutCredentials(text), e.getMessage()), e);
         }
         if (!bound.predicate.test(value))
-            throw new IllegalArgumentException("%s: '%s' must be %s".formatted(name, text, bound.description));
+            throw new IllegalArgumentException(
+                    "%s: '%s' must be %s".formatted(name, withoutCredentials(text), bound.description));
         return value;
+    }
+
+    /// A text as a message may quote it: if it looks like a URL, without `user:secret@` and without its query.
+    public static String withoutCredentials(String text) {
+        int at = text.lastIndexOf('@');
+        int colon = text.indexOf(':');
+        if (colon < 0) return text;
+        int start = text.startsWith("://", colon) ? colon + 3 : 0;
+        var shown = at > colon ? text.substring(0, start) + "***" + text.substring(at) : text;
+        int query = shown.indexOf('?', start);
+        return start > 0 && query >= 0 ? shown.substring(0, query) + "?***" : shown;
     }
 
     /// The text of a value as tools expect it, and as Kafka reports it: without blanks around it and around the

@@ -15,6 +15,9 @@ public final class DerivedDefaults {
     /// @param nodeCount    the number of nodes in the cluster that take replicas, at least 1
     public record HostResources(int cores, long maxHeapBytes, long openFiles, boolean loopbackOnly, int nodeCount) {
 
+        /// For settings whose defaults do not depend on the machine.
+        public static final HostResources SMALLEST = new HostResources(1, 1, 0, true, 1);
+
         public HostResources {
             if (cores < 1 || nodeCount < 1 || maxHeapBytes < 1 || openFiles < 0)
                 throw new IllegalArgumentException(
@@ -32,7 +35,7 @@ public final class DerivedDefaults {
 
     private DerivedDefaults() {}
 
-    /// The default of every setting that has a [ConfigKey.Documentation#derivation], by name.
+    /// The defaults that are derived from the machine and the cluster, by name.
     public static Map<String, String> of(HostResources host) {
         int replicas = Math.min(3, host.nodeCount);
         boolean isLocalSingleNode = host.nodeCount == 1 && host.loopbackOnly;

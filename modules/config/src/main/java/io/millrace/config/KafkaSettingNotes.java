@@ -18,6 +18,7 @@ final class KafkaSettingNotes {
     private static final String TUNED = "needs no tuning here";
     private static final String BALANCED = "the cluster balances itself; see cluster.balance";
     private static final String PLUGIN = "plugins in Java cannot be loaded";
+    private static final String STORE = "tiered storage is built in: set object.store.url; see docs/object-storage.md";
     private static final String METRICS = "metrics for Prometheus are at http.listen";
 
     private static final Map<String, String> NAMES = Map.ofEntries(
@@ -46,9 +47,12 @@ final class KafkaSettingNotes {
             entry("metrics.", METRICS),
             entry("metric.", METRICS),
             entry("kafka.metrics.", METRICS),
-            entry("remote.log.", "tiered storage is not supported"),
-            entry("rsm.config.", "tiered storage is not supported"),
-            entry("rlmm.config.", "tiered storage is not supported"),
+            entry("remote.log.manager.", TUNED),
+            entry("remote.log.reader.", TUNED),
+            entry("remote.log.index.", "see object.store.cache.bytes"),
+            entry("remote.log.", STORE),
+            entry("rsm.config.", STORE),
+            entry("rlmm.config.", STORE),
             entry("confluent.", "a setting of Confluent Platform"),
             entry("replica.fetch.", TUNED),
             entry("replica.socket.", TUNED));
@@ -57,7 +61,7 @@ final class KafkaSettingNotes {
 
     /// The reason, without a subject; nothing for settings that need no explanation.
     static Optional<String> of(String name) {
-        if (name.endsWith(".class.name")) return Optional.of(PLUGIN);
+        if (name.endsWith(".class.name") && !name.startsWith("remote.log.")) return Optional.of(PLUGIN);
         var prefixed = PREFIXES.stream()
                 .filter(prefix -> name.startsWith(prefix.getKey()))
                 .map(Map.Entry::getValue)

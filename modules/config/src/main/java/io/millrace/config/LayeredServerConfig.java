@@ -42,6 +42,7 @@ public record LayeredServerConfig(
     /// The values of the server settings.
     public ConfigValues values() {
         return ConfigValues.of(DerivedDefaults.of(host))
+                .overriddenBy(Map.of(TopicDefaults.REMOTE_STORAGE.name(), Boolean.toString(hasObjectStore())))
                 .overriddenBy(startup)
                 .overriddenBy(cluster)
                 .overriddenBy(node);
@@ -52,6 +53,7 @@ public record LayeredServerConfig(
     /// @param topicConfigs the topic's own settings
     public ConfigValues topicValues(Map<String, String> topicConfigs) {
         var defaults = new HashMap<String, String>();
+        defaults.put(TopicSettings.REMOTE_STORAGE.name(), defaultText(TopicSettings.REMOTE_STORAGE));
         for (var key : TopicSettings.ALL) {
             var serverDefault = serverDefault(key);
             if (serverDefault != null) defaults.put(key.name(), serverDefault.inTopicUnit());
@@ -71,7 +73,14 @@ public record LayeredServerConfig(
                 : new DescribedSetting(key, first.text(), first.source(), synonyms);
     }
 
+    /// Whether the node was started with an object store.
+    public boolean hasObjectStore() {
+        return !startup.getOrDefault(ObjectStoreSettings.URL.name(), "").isEmpty();
+    }
+
     private String defaultText(ConfigKey<?> key) {
+        if (key.equals(TopicSettings.REMOTE_STORAGE) || key.equals(TopicDefaults.REMOTE_STORAGE))
+            return Boolean.toString(hasObjectStore());
         if (key.documentation().derivation().isEmpty()) return key.defaultText();
         return DerivedDefaults.of(host).getOrDefault(key.name(), key.defaultText());
     }
@@ -92,12 +101,12 @@ public record LayeredServerConfig(
                 ? key.name()
                 : serverSynonyms.getFirst().key().name();
         synonyms.add(
-                new DescribedSetting.Synonym(defaultName, toClientText(key, key.defaultText()), ConfigSource.DEFAULT));
+                new DescribedSetting.Synonym(defaultName, toClientText(key, defaultText(key)), ConfigSource.DEFAULT));
 
         if (configured != null) return new DescribedSetting(key, configured, ConfigSource.TOPIC, synonyms);
         var serverDefault = serverDefault(key);
         return serverDefault == null
-                ? new DescribedSetting(key, toClientText(key, key.defaultText()), ConfigSource.DEFAULT, synonyms)
+                ? new DescribedSetting(key, toClientText(key, defaultText(key)), ConfigSource.DEFAULT, synonyms)
                 : new DescribedSetting(key, serverDefault.inTopicUnit(), serverDefault.source(), synonyms);
     }
 

@@ -371,6 +371,7 @@ public final class ServerSettings {
                     SaslSettings.ALL,
                     AccessSettings.ALL,
                     DelegationTokenSettings.ALL,
+                    ObjectStoreSettings.ALL,
                     CoordinatorSettings.ALL,
                     ShareGroupSettings.ALL,
                     DeadLetterSettings.SERVER_KEYS,

@@ -32,7 +32,24 @@ final class SettingConflicts {
                 addRangeProblem(problems, settings, range.min(), range.max());
         }
         for (var times : GroupSettingRanges.HEARTBEATS) addHeartbeatProblem(problems, settings, values, times);
+        addStoreProblems(problems, settings, values);
         return problems;
+    }
+
+    private static void addStoreProblems(
+            List<StartupConfig.Problem> problems, Map<String, StartupConfig.Value> settings, ConfigValues values) {
+        for (var key : List.of(TopicDefaults.REMOTE_STORAGE, ObjectStoreSettings.READ_ONLY))
+            if (values.get(key) && ObjectStoreSettings.url(values).isEmpty())
+                addProblem(problems, settings, key.name(), "needs an object store; add --object-store URL");
+        var pair = List.of(ObjectStoreSettings.ACCESS_KEY_ID, ObjectStoreSettings.SECRET_ACCESS_KEY);
+        for (var keys : List.of(pair, pair.reversed()))
+            if (!values.get(keys.getFirst()).isEmpty()
+                    && values.get(keys.getLast()).isEmpty())
+                addProblem(
+                        problems,
+                        settings,
+                        keys.getFirst().name(),
+                        "needs " + keys.getLast().name() + " too");
     }
 
     private static void addHeartbeatProblem(

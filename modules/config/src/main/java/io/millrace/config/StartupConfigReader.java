@@ -60,7 +60,7 @@ public final class StartupConfigReader {
 
     /// The first word of a line. The others may be a password, if the line before lacks a backslash at its end.
     private static String excerpt(String line) {
-        var words = line.strip().split("\\s", 2);
+        var words = ConfigKey.withoutCredentials(line).strip().split("\\s", 2);
         boolean isShort = words[0].length() <= MAX_EXCERPT_CHARS;
         return isShort && words.length == 1
                 ? words[0]
@@ -171,7 +171,11 @@ public final class StartupConfigReader {
             addProblem(
                     source,
                     name,
-                    "is given twice: '%s' here, '%s' at %s".formatted(text, previous.text(), previous.source()));
+                    "is given twice: '%s' here, '%s' at %s"
+                            .formatted(
+                                    ConfigKey.withoutCredentials(text),
+                                    ConfigKey.withoutCredentials(previous.text()),
+                                    previous.source()));
     }
 
     /// Merges `upper` into `lower`, overriding its values. If `upper` has one setting of a group with the same

@@ -31,6 +31,11 @@ public final class TopicDefaults {
         }
     }
 
+    /// Not a Kafka setting. Its default is `true` on a node with an object store.
+    public static final ConfigKey<Boolean> REMOTE_STORAGE = TopicSettings.REMOTE_STORAGE
+            .withName("log.remote.storage.enable")
+            .derived("`true` on a node with an object store");
+
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 3_600_000;
 
@@ -88,6 +93,7 @@ public final class TopicDefaults {
         addSynonym(TopicSettings.LOCAL_RETENTION_MS, "log.local.retention.ms");
         addSynonym(TopicSettings.REMOTE_COPY_LAG_BYTES, "log.remote.copy.lag.bytes");
         addSynonym(TopicSettings.REMOTE_COPY_LAG_MS, "log.remote.copy.lag.ms");
+        addSynonyms(TopicSettings.REMOTE_STORAGE, new ServerSynonym(REMOTE_STORAGE, 1));
     }
 
     /// Every server setting that is the default of a topic setting.

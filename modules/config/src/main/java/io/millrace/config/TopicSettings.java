@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// The topic settings, under Kafka's names where Kafka has them. Each can be changed at run time; [TopicDefaults]
-/// has their server-wide defaults. Those at the end are validated and stored, but have no effect in this release.
+/// has their server-wide defaults. A few are validated and stored, but have no effect in this release.
 public final class TopicSettings {
 
     private static final long MIB = 1L << 20;
@@ -221,41 +221,37 @@ public final class TopicSettings {
             "The leaders from which replicas that are not in sync copy no faster than "
                     + "leader.replication.throttled.rate.");
 
+    /// Kafka's default applies only to nodes without an object store, see [TopicDefaults#REMOTE_STORAGE].
+    public static final ConfigKey<Boolean> REMOTE_STORAGE = ConfigKey.ofBoolean("remote.storage.enable", false)
+            .doc("Whether records are uploaded to the object store, so that the disks need to keep only the newest."
+                    + " By default they are if the nodes have a store. Internal topics are never uploaded.");
+
     public static final ConfigKey<Long> LOCAL_RETENTION_BYTES = ConfigKey.ofLong("local.retention.bytes", -2)
             .allow(v -> v >= -2, "-2 (as retention.bytes), -1 (no limit), or 0 or more bytes")
-            .doc("The maximum local size of a partition with tiered storage.")
-            .withoutEffect();
+            .doc("The oldest segments of a partition that are in the object store are deleted from the disks while the"
+                    + " rest is larger than this. At most retention.bytes.");
 
     public static final ConfigKey<Long> LOCAL_RETENTION_MS = ConfigKey.ofLong("local.retention.ms", -2)
             .allow(v -> v >= -2, "-2 (as retention.ms), -1 (no limit), or 0 or more milliseconds")
-            .doc("How long segments of a partition with tiered storage are kept locally.")
-            .withoutEffect();
+            .doc("A segment that is in the object store is deleted from the disks this long after the last append to"
+                    + " it. At most retention.ms.");
 
     public static final ConfigKey<Long> REMOTE_COPY_LAG_BYTES = ConfigKey.ofLong("remote.copy.lag.bytes", -1)
-            .allow(v -> v >= -1, "-1, or 0 or more bytes")
-            .doc("How many bytes may wait before they are copied to remote storage.")
-            .withoutEffect();
+            .allow(v -> v >= -1, "-1 (as local.retention.bytes), or 0 or more bytes")
+            .doc("A closed segment is uploaded once this many newer bytes follow it, even before remote.copy.lag.ms.");
 
     public static final ConfigKey<Long> REMOTE_COPY_LAG_MS = ConfigKey.ofLong("remote.copy.lag.ms", 0)
-            .allow(v -> v >= -1, "-1, or 0 or more milliseconds")
-            .doc("How long segments may wait before they are copied to remote storage.")
-            .withoutEffect();
+            .allow(v -> v >= -1, "-1 (as local.retention.ms), or 0 or more milliseconds")
+            .doc("A closed segment is uploaded this long after the last append to it. What is deleted before that is"
+                    + " never uploaded.");
 
     public static final ConfigKey<Boolean> REMOTE_COPY_DISABLE = ConfigKey.ofBoolean("remote.log.copy.disable", false)
-            .doc("Whether copying to remote storage is disabled.")
-            .withoutEffect();
+            .doc("Whether uploads are stopped. What is in the object store stays readable until it expires.");
 
     public static final ConfigKey<Boolean> REMOTE_DELETE_ON_DISABLE = ConfigKey.ofBoolean(
                     "remote.log.delete.on.disable", false)
-            .doc("Whether remote data is deleted when remote storage is disabled for the topic.")
-            .withoutEffect();
-
-    /// Only `false` is accepted: with `true`, users would rely on remote copies that are never made.
-    public static final ConfigKey<Boolean> REMOTE_STORAGE = ConfigKey.ofBoolean("remote.storage.enable", false)
-            .allow(v -> !v, "false (remote storage is not supported yet)")
-            .doc("Whether closed segments are copied to remote storage.")
-            .differsFromKafka("remote storage is not supported yet")
-            .withoutEffect();
+            .doc("Whether remote.storage.enable=false may delete the topic's records in the object store. Those that"
+                    + " are not on the disks any more are lost then.");
 
     /// Whether a record is on the disk before it is acknowledged: with `durability=fsync`, and with
     /// `flush.messages=1`, which says the same in Kafka.

@@ -131,8 +131,19 @@ class KafkaDefinitionsTest {
                         "log.dir.reserve.bytes",
                         "log.durability",
                         "log.record.validation",
+                        "log.remote.storage.enable",
                         "log.scrub.bytes.per.second",
                         "log.scrub.interval.ms",
+                        "object.store.access.key.id",
+                        "object.store.cache.bytes",
+                        "object.store.delete.delay.ms",
+                        "object.store.endpoint",
+                        "object.store.max.loss.ms",
+                        "object.store.path.style",
+                        "object.store.read.only",
+                        "object.store.region",
+                        "object.store.secret.access.key",
+                        "object.store.url",
                         "record.validation",
                         "retention.consumers",
                         "schema.validation",
@@ -196,8 +207,8 @@ class KafkaDefinitionsTest {
             var ours = TopicDefaults.of(key.name()).stream()
                     .map(twin -> twin.key().name())
                     .toList();
-            if (key.equals(TopicSettings.DURABILITY) || key.equals(TopicSettings.RECORD_VALIDATION))
-                assertEquals(List.of("log." + key.name()), ours);
+            if (List.of(TopicSettings.DURABILITY, TopicSettings.RECORD_VALIDATION, TopicSettings.REMOTE_STORAGE)
+                    .contains(key)) assertEquals(List.of("log." + key.name()), ours);
             else
                 assertEquals(
                         kafka.getOrDefault(key.name(), List.of()).stream()

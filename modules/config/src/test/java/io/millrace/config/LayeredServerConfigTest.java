@@ -110,7 +110,7 @@ class LayeredServerConfigTest {
                 LAPTOP,
                 new HostResources(1, 1, 0, false, 1),
                 new HostResources(5_000, Long.MAX_VALUE, Long.MAX_VALUE, true, 100))) {
-            var derived = DerivedDefaults.of(here);
+            var derived = LayeredServerConfig.of(Map.of(), here).values().texts();
             var marked = ServerSettings.ALL.stream()
                     .filter(key -> !key.documentation().derivation().isEmpty())
                     .collect(Collectors.toMap(ConfigKey::name, key -> key));

@@ -2,9 +2,12 @@ package io.millrace.node;
 
 import io.millrace.certificate.SecretFile;
 import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigKey;
 import io.millrace.config.HostPort;
 import io.millrace.config.ListenerSpec.Protocol;
+import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.SaslSettings;
+import io.millrace.config.TopicDefaults;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
@@ -47,7 +50,23 @@ final class NewNodeOptions {
             return List.of(SETTINGS_FILE);
         }
         addAccessControl(config, options);
+        addObjectStore(config, options);
         return options;
+    }
+
+    /// Without credentials: the command is printed.
+    private static void addObjectStore(NodeConfig config, List<String> options) {
+        if (!config.layers().hasObjectStore()) return;
+        var keys = new ArrayList<>(ObjectStoreSettings.ALL);
+        keys.add(TopicDefaults.REMOTE_STORAGE);
+        for (var key : keys) {
+            var text = config.layers().startup().get(key.name());
+            if (text == null || key.type() == ConfigKey.Type.PASSWORD) continue;
+            options.add(
+                    key.equals(ObjectStoreSettings.URL)
+                            ? StartOptions.OBJECT_STORE + " " + quoted(text)
+                            : "--set " + quoted(key.name() + "=" + text));
+        }
     }
 
     /// Whether the listener is the one that [StartOptions] opens on a network by default.

@@ -46,6 +46,7 @@ import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.DeferredFrameHandler;
 import io.millrace.node.startup.FullDiskExplanation;
 import io.millrace.node.startup.NodeConfig;
+import io.millrace.node.startup.ObjectStoreSetup;
 import io.millrace.node.startup.PageCacheMarker;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.StartupProgress;
@@ -252,6 +253,8 @@ final class NodeServer implements AutoCloseable {
         var tlsListeners = new TlsListeners(
                 encrypted, task -> Thread.ofVirtual().name("certificates").start(task));
         listeners.startKeyRefresh(config.dataDir(), loops.control(), tlsListeners.files());
+        var tiering = ObjectStoreSetup.open(config.values(), quorum::image);
+        tiering.ifPresent(setup -> resources.push(setup.store()));
         var brokerConfig = new BrokerRuntime.Config(
                 config.groupConfig(),
                 config.transactionConfig(),
@@ -264,7 +267,7 @@ final class NodeServer implements AutoCloseable {
                 LoggerFactory.getILoggerFactory() instanceof LoggerLevels levels ? levels : LoggerLevels.NONE,
                 tlsListeners.check(listeners::findLoginProblem),
                 Uuid::randomUuid,
-                null);
+                tiering.orElse(null));
         var broker = BrokerRuntime.start(loops.all(), context, quorum, configs, brokerConfig);
         var shards = broker.shards();
         resources.push(() -> PartitionTasks.runOnEachLoop(shards, Shard::stop));
@@ -336,6 +339,7 @@ final class NodeServer implements AutoCloseable {
                 peerNetwork.advertisedAddress().toString(),
                 httpUrl,
                 config.dataDir(),
+                tiering.map(setup -> setup.store().location()).orElse(""),
                 configs.serverValues(quorum.image()).get(ServerSettings.AUTO_CREATE_TOPICS));
         var stopReason = quorum.peers().removed();
         peerNetwork.conflict().whenDetected(stopReason::complete);

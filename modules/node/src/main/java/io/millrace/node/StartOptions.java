@@ -1,8 +1,10 @@
 package io.millrace.node;
 
 import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
+import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.SpellingSuggestion;
@@ -43,6 +45,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     private static final String JOIN = "--join";
     private static final String NEW_CLUSTER = "--new-cluster";
     private static final String TOKEN = "--token";
+    static final String OBJECT_STORE = "--object-store";
 
     /// The listener of `--listen` and `--advertise`. Without `--insecure`, other machines can only reach the
     /// second.
@@ -71,6 +74,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             new SettingFormat("cluster.listen", "%s"),
             "--rack",
             new SettingFormat("broker.rack", "%s"),
+            OBJECT_STORE,
+            new SettingFormat(ObjectStoreSettings.URL.name(), "%s"),
             INSECURE,
             new SettingFormat("insecure.ok", "true"));
 
@@ -78,6 +83,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             Usage: millrace start [--join HOST:PORT --token TOKEN] [--data DIR] [--listen HOST:PORT]
                                   [--advertise HOST:PORT] [--cluster HOST:PORT] [--http HOST:PORT] [--rack RACK]
                                   [--config FILE]... [--set KEY=VALUE]... [--insecure] [--new-cluster]
+                                  [--object-store URL]
             Start a node: broker and metadata quorum in one process. The first node starts a new cluster; `millrace
             cluster invite` prints the command that adds another.
 
@@ -93,6 +99,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
               --cluster HOST:PORT    Where other nodes connect (default: host of --listen, port of --listen + 1).
               --rack RACK            The rack of this node; replicas of a partition are spread over racks.
               --http HOST:PORT       Where health, metrics and the REST API are (default: 127.0.0.1:9644), or 'off'.
+              --object-store URL     Keep older records and backups in s3://BUCKET/PREFIX, or in the folder
+                                     file:///PATH. The same on all nodes; see docs/object-storage.md.
               --config FILE          A settings file, like Kafka's server.properties. May be repeated; the last wins.
               --set KEY=VALUE        One setting. May be repeated.
               --insecure             No TLS and no logins: everybody who can connect may do everything.
@@ -120,7 +128,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             var argument = remaining.next();
             int equals = argument.startsWith("--") ? argument.indexOf('=') : -1;
             var option = equals < 0 ? argument : argument.substring(0, equals);
-            if (!isKnown(option)) throw unknownOption(argument, option);
+            if (!isKnown(option)) throw unknownOption(ConfigKey.withoutCredentials(argument), option);
             var value = equals < 0 ? null : argument.substring(equals + 1);
             if (option.equals(INSECURE) || option.equals(NEW_CLUSTER)) options.addSwitch(option, value);
             else options.add(option, value == null ? requiredValue(option, remaining) : value);

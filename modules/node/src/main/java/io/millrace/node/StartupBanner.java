@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 /// @param nodeAddress       the address for other nodes, as HOST:PORT
 /// @param httpUrl           the URL of the HTTP server; empty if it is turned off
 /// @param dataDir           the absolute path of the data directory
+/// @param objectStore       the URL of the object store; empty if there is none
 /// @param autoCreatesTopics whether topics are created automatically when a client first uses them
 record StartupBanner(
         String version,
@@ -26,6 +27,7 @@ record StartupBanner(
         String nodeAddress,
         String httpUrl,
         Path dataDir,
+        String objectStore,
         boolean autoCreatesTopics) {
 
     /// The address that the CLI connects to by default.
@@ -41,6 +43,7 @@ record StartupBanner(
                 .map(admin -> " --command-config " + admin.javaSettings())
                 .orElse(bootstrapOption);
         var loginLines = administrator.map(StartupBanner::loginLines).orElse("");
+        var storeLine = objectStore.isEmpty() ? "" : "  store " + objectStore + "\n";
         var nodeLine = "  nodes " + nodeAddress + "\n";
         var httpLine = httpUrl.isEmpty() ? "" : "  http  " + httpUrl + "\n";
         var seconds = String.format(Locale.ROOT, "%.2f s", startupMs / 1000.0);
@@ -55,7 +58,7 @@ record StartupBanner(
                         String.join(", ", clientAddresses),
                         seconds,
                         dataDir,
-                        nodeLine + httpLine + loginLines,
+                        storeLine + nodeLine + httpLine + loginLines,
                         examples);
     }
 

@@ -25,10 +25,12 @@ class StartupBannerTest {
                 "127.0.0.1:9093",
                 "http://127.0.0.1:9644",
                 DATA,
+                "s3://records/live",
                 true);
         assertEquals("""
                 millrace 0.1.0 is ready for Kafka clients at 127.0.0.1:9092, after 0.71 s
                   data  /home/anna/data
+                  store s3://records/live
                   nodes 127.0.0.1:9093
                   http  http://127.0.0.1:9644
                   try   bin/millrace produce greetings hello
@@ -39,7 +41,7 @@ class StartupBannerTest {
     void theCommandsIncludeANonDefaultAddressAndCreateTheTopicIfNecessary() {
         var clients = List.of("0.0.0.0:19092", "[::1]:19093");
         var ready = new StartupBanner(
-                "0.1.0", clients, "127.0.0.1:19092", Optional.empty(), "127.0.0.1:19094", "", DATA, false);
+                "0.1.0", clients, "127.0.0.1:19092", Optional.empty(), "127.0.0.1:19094", "", DATA, "", false);
         assertEquals("""
                 millrace 0.1.0 is ready for Kafka clients at 0.0.0.0:19092, [::1]:19093, after 1.00 s
                   data  /home/anna/data
@@ -101,6 +103,7 @@ class StartupBannerTest {
                         "127.0.0.1:9093",
                         "",
                         DATA,
+                        "",
                         true)
                 .format("millrace", 1_000);
     }

@@ -18,6 +18,21 @@ public sealed interface StoreResult<T> {
         return new Failed<>(new StoreFailure(kind, message));
     }
 
+    /// The failure of a read of an object that does not exist.
+    static <T> StoreResult<T> notFound(String key) {
+        return failed(StoreFailure.Kind.NOT_FOUND, "there is no object " + key);
+    }
+
+    /// The failure of a read beyond the end of an object.
+    static <T> StoreResult<T> endsBefore(String key, long endBytes) {
+        return failed(StoreFailure.Kind.INVALID, "the object " + key + " has fewer than " + endBytes + " bytes");
+    }
+
+    /// The failure of a read of a whole object that is too large.
+    static <T> StoreResult<T> largerThan(String key, int maxBytes) {
+        return failed(StoreFailure.Kind.INVALID, "the object " + key + " has more than " + maxBytes + " bytes");
+    }
+
     /// Continues with the value of a success; a failure stays.
     default <U> StoreResult<U> flatMap(Function<T, StoreResult<U>> next) {
         return switch (this) {

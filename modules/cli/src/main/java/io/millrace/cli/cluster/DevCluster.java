@@ -7,6 +7,8 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InterruptHandler;
+import io.millrace.config.ObjectStoreSettings;
+import io.millrace.config.ObjectStoreUrl;
 import io.millrace.model.VoterCount;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +65,12 @@ public final class DevCluster extends CliCommand {
     @Option(names = "--port", paramLabel = "PORT", description = "Client port of the first node. Default: 9092.")
     private int port = 9092;
 
+    @Option(
+            names = "--object-store",
+            paramLabel = "URL",
+            description = "Keep older records in s3://BUCKET/PREFIX, or in the folder file:///PATH.")
+    private @Nullable String objectStore;
+
     private volatile boolean isStopping;
 
     @Override
@@ -93,9 +101,12 @@ public final class DevCluster extends CliCommand {
 
     private List<DevNode> nodes() throws CommandException {
         if (port < 1 || port > MAX_PORT) throw CommandException.usage("--port must be between 1 and " + MAX_PORT);
+        if (objectStore != null && ObjectStoreUrl.parse(objectStore).isEmpty())
+            throw CommandException.usage("--object-store must be " + ObjectStoreSettings.URL.range());
+        var options = objectStore == null ? List.<String>of() : List.of("--object-store", objectStore);
         var directory = data.toAbsolutePath().normalize();
         var possible = IntStream.rangeClosed(1, MAX_NODES)
-                .mapToObj(number -> new DevNode(number, directory, port))
+                .mapToObj(number -> new DevNode(number, directory, port, options))
                 .toList();
         int existing = (int)
                 possible.stream().filter(node -> Files.exists(node.dataDir())).count();
@@ -195,6 +206,7 @@ public final class DevCluster extends CliCommand {
                             node.pid().map(String::valueOf).orElse("-")));
         }
         lines.add("  data    " + data);
+        if (objectStore != null) lines.add("  store   " + objectStore);
         suggestedCommands(nodes).forEach(line -> lines.add(context().replaceProgramName(line)));
         return lines;
     }

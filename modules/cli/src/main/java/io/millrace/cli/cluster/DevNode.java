@@ -37,13 +37,16 @@ final class DevNode {
     private final Path dataDir;
     private final int clientPort;
     private final int httpPort;
+    private final List<String> options;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile @Nullable Process process;
 
     /// @param number    starting at 1
     /// @param directory the parent of the nodes' data directories
     /// @param firstPort the client port of the first node
-    DevNode(int number, Path directory, int firstPort) {
+    /// @param options   further options of `millrace start`
+    DevNode(int number, Path directory, int firstPort, List<String> options) {
+        this.options = options;
         this.number = number;
         this.dataDir = directory.resolve("node-" + number);
         this.clientPort = firstPort + PORTS_PER_NODE * (number - 1);
@@ -72,7 +75,7 @@ final class DevNode {
 
     /// The command line after the program's name. Topics are created automatically, for convenience.
     List<String> startArguments() {
-        return List.of(
+        var arguments = new ArrayList<>(List.of(
                 "start",
                 "--data",
                 dataDir.toString(),
@@ -83,7 +86,9 @@ final class DevNode {
                 "--http",
                 httpAddress(),
                 "--set",
-                "auto.create.topics.enable=true");
+                "auto.create.topics.enable=true"));
+        arguments.addAll(options);
+        return arguments;
     }
 
     /// Completes when clients can connect.

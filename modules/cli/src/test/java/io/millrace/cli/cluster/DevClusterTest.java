@@ -11,7 +11,7 @@ class DevClusterTest {
 
     private static List<String> suggestedCommands(int nodes, int port) {
         var all = IntStream.rangeClosed(1, nodes)
-                .mapToObj(number -> new DevNode(number, Path.of("data-dev"), port))
+                .mapToObj(number -> new DevNode(number, Path.of("data-dev"), port, List.of()))
                 .toList();
         return DevCluster.suggestedCommands(all);
     }

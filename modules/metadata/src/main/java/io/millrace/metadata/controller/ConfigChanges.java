@@ -91,7 +91,7 @@ final class ConfigChanges {
                     Errors.INVALID_CONFIG,
                     "Null value not supported for topic configs: " + String.join(",", withoutValue)));
         var all = toMap(topic.kind(), settings);
-        return validateLevel(image, topic, all).or(() -> validate(topic, Map.of(), all));
+        return validateLevel(image, topic, all).or(() -> validate(image, topic, Map.of(), all));
     }
 
     /// The settings by name, with their texts as they are stored.
@@ -124,7 +124,7 @@ final class ConfigChanges {
                     case Outcome.Settings(var all) -> {
                         if (resource.kind() == Kind.TOPIC) keepDelays(image.config(resource), all);
                         error = validateLevel(image, resource, all)
-                                .or(() -> validate(resource, image.config(resource), all));
+                                .or(() -> validate(image, resource, image.config(resource), all));
                         if (error.isEmpty()) addChanges(resource, image.config(resource), all, records);
                     }
                 }
@@ -145,10 +145,14 @@ final class ConfigChanges {
                 .map(Map.Entry::getKey)
                 .filter(name -> settings.containsKey(name) && !Objects.equals(settings.get(name), before.get(name)))
                 .findFirst()
-                .map(name -> new ConfigError(
-                        Errors.UNSUPPORTED_VERSION,
-                        name + " cannot be set until the upgrade of the cluster is complete: when all nodes run the new"
-                                + " release, type `millrace cluster upgrade`."));
+                .map(ConfigChanges::needsUpgrade);
+    }
+
+    static ConfigError needsUpgrade(String setting) {
+        return new ConfigError(
+                Errors.UNSUPPORTED_VERSION,
+                setting + " cannot be set until the upgrade of the cluster is complete: when all nodes run the new"
+                        + " release, type `millrace cluster upgrade`.");
     }
 
     private Outcome applyEdits(ClusterImage image, ConfigEdits requested) {
@@ -281,7 +285,7 @@ final class ConfigChanges {
     }
 
     private Optional<ConfigError> validate(
-            ConfigResource resource, Map<String, String> before, Map<String, String> after) {
+            ClusterImage image, ConfigResource resource, Map<String, String> before, Map<String, String> after) {
         var changed = changedNames(before, after);
         for (var name : changed) {
             if (after.getOrDefault(name, "").length() > MAX_VALUE_LENGTH)
@@ -290,7 +294,9 @@ final class ConfigChanges {
                         "The configuration value cannot be added because it exceeds the maximum value size of "
                                 + MAX_VALUE_LENGTH + " bytes."));
         }
-        return schema.validate(resource, after, changed);
+        var error = schema.validate(resource, after, changed);
+        if (error.isPresent() || resource.kind() != Kind.TOPIC || !TieringSettingRules.applyTo(changed)) return error;
+        return new TieringSettingRules(image, schema.server()).validate(resource.name(), after, changed);
     }
 
     /// The settings that are new, different or removed.

@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.metadata.image.ConfigResource;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,11 @@ public interface ConfigSchema {
     /// The same for a resource that has no settings yet.
     default Optional<ConfigError> validate(ConfigResource resource, Map<String, String> settings) {
         return validate(resource, settings, settings.keySet());
+    }
+
+    /// The settings that the controller's node was started with.
+    default ConfigValues server() {
+        return ConfigValues.EMPTY;
     }
 
     /// Whether the setting is a list, which supports APPEND and SUBTRACT.

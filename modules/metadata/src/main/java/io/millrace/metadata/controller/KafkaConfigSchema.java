@@ -184,6 +184,11 @@ public final class KafkaConfigSchema implements ConfigSchema {
     }
 
     @Override
+    public ConfigValues server() {
+        return server;
+    }
+
+    @Override
     public boolean isList(Kind kind, String name) {
         var key = SettingRegistry.key(scope(kind), name);
         return key != null && key.type() == ConfigKey.Type.LIST;

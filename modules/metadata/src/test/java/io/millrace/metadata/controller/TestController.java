@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.metadata.controller.ClusterCommand.CreateCluster;
 import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
@@ -24,13 +25,14 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// A controller with its metadata, for tests: executes commands one after the other.
 final class TestController {
 
-    private final Controller controller = new Controller(new KafkaConfigSchema());
+    private Controller controller = new Controller(new KafkaConfigSchema());
     private ClusterImage image = ClusterImage.EMPTY;
 
     /// A cluster with these nodes, all of them active.
@@ -46,6 +48,11 @@ final class TestController {
         cluster.execute(new CreateCluster("c"));
         for (int id : ids) cluster.start(id, new Uuid(id, 1));
         return cluster;
+    }
+
+    /// Continues on a node that was started with these settings.
+    void restartWith(Map<String, String> settings) {
+        controller = new Controller(new KafkaConfigSchema(ConfigValues.of(settings)));
     }
 
     ClusterImage image() {

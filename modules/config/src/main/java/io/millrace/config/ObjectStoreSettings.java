@@ -1,0 +1,98 @@
+package io.millrace.config;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// The settings of a node's object store. They do not change while it runs.
+public final class ObjectStoreSettings {
+
+    private static final long MIB = 1L << 20;
+    private static final Duration MAX_TIME = Duration.ofDays(365);
+
+    public static final ConfigKey<String> URL = ConfigKey.ofString("object.store.url", "")
+            .allow(
+                    text -> text.isEmpty() || ObjectStoreUrl.parse(text).isPresent(),
+                    "s3://BUCKET/PREFIX or file:///PATH, without credentials")
+            .doc("Where topics keep their older records, and the cluster its backups (--object-store): a bucket of S3"
+                    + " or a compatible service, or a folder that exists. It must be the same store on all nodes.");
+
+    public static final ConfigKey<String> ENDPOINT = ConfigKey.ofString("object.store.endpoint", "")
+            .allow(
+                    text -> text.isEmpty()
+                            || text.matches("https?://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:.]+])(:[0-9]{1,5})?(/[\\w./-]*)?"),
+                    "http://HOST:PORT or https://HOST:PORT, without credentials")
+            .doc("The address of a service that is compatible with S3. If it is not set: AWS_ENDPOINT_URL_S3,"
+                    + " AWS_ENDPOINT_URL, the AWS profile, or else Amazon S3.");
+
+    public static final ConfigKey<String> REGION = ConfigKey.ofString("object.store.region", "")
+            .allow(text -> text.matches("[\\w-]*"), "the name of a region, such as eu-west-1")
+            .doc("The region of the bucket. If it is not set: AWS_REGION, the AWS profile, the region of the EC2"
+                    + " instance, or else us-east-1.");
+
+    public static final ConfigKey<Optional<Boolean>> PATH_STYLE = ConfigKey.ofBoolean("object.store.path.style", true)
+            .doc("Whether requests name the bucket in the path instead of the host name. If it is not set: true with"
+                    + " an endpoint, false for Amazon S3.")
+            .optional();
+
+    public static final ConfigKey<String> ACCESS_KEY_ID = ConfigKey.ofPassword("object.store.access.key.id")
+            .doc("The access key for the bucket. If it is not set: AWS_ACCESS_KEY_ID, a web identity token, the AWS"
+                    + " profile, or the role of the container or instance.");
+
+    public static final ConfigKey<String> SECRET_ACCESS_KEY =
+            ConfigKey.ofPassword("object.store.secret.access.key").doc("The secret of object.store.access.key.id.");
+
+    public static final ConfigKey<Boolean> READ_ONLY = ConfigKey.ofBoolean("object.store.read.only", false)
+            .doc("Whether the store belongs to another cluster, so that this node writes and deletes nothing there.");
+
+    public static final ConfigKey<Duration> MAX_LOSS = ConfigKey.ofMillis(
+                    "object.store.max.loss.ms", Duration.ofMinutes(5))
+            .allow(
+                    v -> v.toMillis() >= 1_000 && v.compareTo(MAX_TIME) <= 0,
+                    "between 1000 and 31536000000 (a year) milliseconds")
+            .doc("How much of the newest records and metadata the loss of all nodes may cost, while the store works."
+                    + " A shorter time takes more requests.");
+
+    public static final ConfigKey<Long> CACHE_BYTES = ConfigKey.ofBytes("object.store.cache.bytes", 512 * MIB)
+            .allow(v -> v >= 16 * MIB, "16777216 (16 MiB) or more bytes")
+            .doc("The disk space for records that were downloaded from the store.");
+
+    public static final ConfigKey<Duration> DELETE_DELAY = ConfigKey.ofMillis(
+                    "object.store.delete.delay.ms", Duration.ofMinutes(10))
+            .allow(
+                    v -> !v.isNegative() && v.compareTo(MAX_TIME) <= 0,
+                    "between 0 and 31536000000 (a year) milliseconds")
+            .doc("How long an object stays in the store after its records were deleted or compacted, for readers that"
+                    + " still use it.");
+
+    public static final ConfigKey<Long> UPLOAD_RATE = rate("remote.log.manager.copy.max.bytes.per.second")
+            .doc("The maximum number of bytes per second that a node uploads to the store.");
+
+    public static final ConfigKey<Long> DOWNLOAD_RATE = rate("remote.log.manager.fetch.max.bytes.per.second")
+            .doc("The maximum number of bytes per second that a node downloads from the store.");
+
+    public static final List<ConfigKey<?>> ALL = List.of(
+            URL,
+            ENDPOINT,
+            REGION,
+            PATH_STYLE,
+            ACCESS_KEY_ID,
+            SECRET_ACCESS_KEY,
+            READ_ONLY,
+            MAX_LOSS,
+            CACHE_BYTES,
+            DELETE_DELAY,
+            UPLOAD_RATE,
+            DOWNLOAD_RATE);
+
+    private ObjectStoreSettings() {}
+
+    /// The store of a node with these settings; empty if it has none.
+    public static Optional<ObjectStoreUrl> url(ConfigValues values) {
+        return ObjectStoreUrl.parse(values.get(URL));
+    }
+
+    private static ConfigKey<Long> rate(String name) {
+        return ConfigKey.ofBytes(name, Long.MAX_VALUE).allow(v -> v >= 1, "1 or more bytes");
+    }
+}

@@ -1,0 +1,34 @@
+package io.millrace.store;
+
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ObjectStoreUrl;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+/// Opens the object store that the settings name.
+public final class ObjectStores {
+
+    private static final Duration STALL_LIMIT = Duration.ofSeconds(30);
+
+    private ObjectStores() {}
+
+    /// Returns at once, and sends nothing: the first request finds out what is wrong.
+    ///
+    /// @param settings   see [ObjectStoreSettings]
+    /// @param hasObjects whether the cluster is known to have objects there; any thread may ask. If so, an empty
+    ///                   folder is taken for a mount point
+    public static ObjectStore open(ObjectStoreUrl url, ConfigValues settings, BooleanSupplier hasObjects) {
+        return open(url, settings, hasObjects, STALL_LIMIT);
+    }
+
+    static ObjectStore open(
+            ObjectStoreUrl url, ConfigValues settings, BooleanSupplier hasObjects, Duration stallLimit) {
+        BlockingStore store = switch (url) {
+            case ObjectStoreUrl.Folder(var path) ->
+                new FolderStore(Path.of(path).normalize(), hasObjects);
+            case ObjectStoreUrl.Bucket bucket -> throw new IllegalArgumentException(bucket + " is not a folder");
+        };
+        return new ThreadedStore(store, url.toString(), stallLimit);
+    }
+}

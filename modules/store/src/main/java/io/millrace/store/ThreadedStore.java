@@ -1,0 +1,212 @@
+package io.millrace.store;
+
+import io.millrace.model.Promise;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the requests of a [BlockingStore] on a limited number of threads, and abandons those that stall.
+///
+/// Reads, large uploads and other requests have threads of their own, so stalled uploads do not delay reads.
+/// A thread exists only while it is used.
+final class ThreadedStore implements ObjectStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ThreadedStore.class);
+
+    static final int READ_THREADS = 32;
+    static final int UPLOAD_THREADS = 8;
+    static final int OTHER_THREADS = 16;
+
+    /// A larger body makes a request an upload.
+    static final int MAX_SMALL_BYTES = 1 << 20;
+
+    /// For each kind of thread. Further requests fail.
+    private static final int MAX_WAITING = 10_000;
+
+    private static final long IDLE_THREAD_SECONDS = 30;
+
+    /// A request that advances fails after this many times the stall limit.
+    private static final int MAX_STALL_LIMITS = 60;
+
+    private interface Call<T> {
+        StoreResult<T> run(RequestProgress progress) throws IOException;
+    }
+
+    private final BlockingStore store;
+    private final String location;
+    private final Duration stallLimit;
+    private final ThreadPoolExecutor reads = threads("store-read-", READ_THREADS);
+    private final ThreadPoolExecutor uploads = threads("store-upload-", UPLOAD_THREADS);
+    private final ThreadPoolExecutor others = threads("store-request-", OTHER_THREADS);
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().name("store-timer").daemon().factory());
+    private final Set<Request<?>> unfinished = ConcurrentHashMap.newKeySet();
+
+    /// @param stallLimit a request fails if it waits this long for a thread, or transfers nothing for this long
+    ThreadedStore(BlockingStore store, String location, Duration stallLimit) {
+        this.store = store;
+        this.location = location;
+        this.stallLimit = stallLimit;
+        timer.setRemoveOnCancelPolicy(true);
+    }
+
+    private static ThreadPoolExecutor threads(String name, int count) {
+        var threads = new ThreadPoolExecutor(
+                count,
+                count,
+                IDLE_THREAD_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_WAITING),
+                Thread.ofPlatform().name(name, 0).daemon().factory());
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+
+    @Override
+    public Promise<StoreResult<Boolean>> put(String key, ObjectBody body, Executor loop) {
+        body.retain();
+        var threads = body.sizeBytes() > MAX_SMALL_BYTES ? uploads : others;
+        return new Request<>(threads, progress -> store.put(key, body, progress), body::release, loop).start();
+    }
+
+    @Override
+    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop) {
+        return start(reads, progress -> store.get(key, positionBytes, lengthBytes, progress), loop);
+    }
+
+    @Override
+    public Promise<StoreResult<ByteBuffer>> getAll(String key, int maxBytes, Executor loop) {
+        return start(reads, progress -> store.getAll(key, maxBytes, progress), loop);
+    }
+
+    @Override
+    public Promise<StoreResult<Listing>> list(String prefix, String after, Executor loop) {
+        return start(others, progress -> store.list(prefix, after, progress), loop);
+    }
+
+    @Override
+    public Promise<StoreResult<Listing>> listFolders(String prefix, String after, Executor loop) {
+        return start(others, progress -> store.listFolders(prefix, after, progress), loop);
+    }
+
+    @Override
+    public Promise<StoreResult<Boolean>> delete(String key, Executor loop) {
+        return start(others, progress -> store.delete(key, progress), loop);
+    }
+
+    private <T> Promise<StoreResult<T>> start(ThreadPoolExecutor threads, Call<T> call, Executor loop) {
+        return new Request<>(threads, call, () -> {}, loop).start();
+    }
+
+    @Override
+    public String location() {
+        return location;
+    }
+
+    @Override
+    public void close() {
+        List.of(reads, uploads, others).forEach(ThreadPoolExecutor::shutdown);
+        timer.shutdownNow();
+        unfinished.forEach(request -> request.abandon("the store is closed"));
+        store.close();
+    }
+
+    /// Shared by the caller, a thread of the store, and the timer.
+    private final class Request<T> implements Runnable {
+
+        private final ThreadPoolExecutor threads;
+        private final Call<T> call;
+        private final Runnable release;
+        private final Executor loop;
+        private final Promise<StoreResult<T>> promise = new Promise<>();
+        private final RequestProgress progress = new RequestProgress();
+        private final long startedNs = System.nanoTime();
+
+        /// Whoever sets it runs `release`.
+        private final AtomicBoolean isTaken = new AtomicBoolean();
+
+        private volatile @Nullable Future<?> nextCheck;
+
+        Request(ThreadPoolExecutor threads, Call<T> call, Runnable release, Executor loop) {
+            this.threads = threads;
+            this.call = call;
+            this.release = release;
+            this.loop = loop;
+        }
+
+        Promise<StoreResult<T>> start() {
+            unfinished.add(this);
+            try {
+                nextCheck = timer.schedule(this::check, stallLimit.toNanos(), TimeUnit.NANOSECONDS);
+                threads.execute(this);
+            } catch (RejectedExecutionException _) {
+                abandon(threads.isShutdown() ? "the store is closed" : "too many requests wait for the store");
+            }
+            return promise;
+        }
+
+        @Override
+        public void run() {
+            if (isTaken.getAndSet(true)) return;
+            StoreResult<T> result;
+            try {
+                progress.advance();
+                result = call.run(progress);
+            } catch (BodyStream.ChecksumException e) {
+                result = StoreResult.failed(StoreFailure.Kind.INVALID, String.valueOf(e.getMessage()));
+            } catch (IOException e) {
+                result = StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, e.toString());
+            } catch (RuntimeException e) {
+                if (!threads.isShutdown()) LOG.error("a request to {} failed unexpectedly", location, e);
+                result = StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, e.toString());
+            } finally {
+                release.run();
+            }
+            finish(result);
+        }
+
+        private void check() {
+            if (!unfinished.contains(this)) return;
+            long nowNs = System.nanoTime();
+            long leftNs = progress.advancedNs() + stallLimit.toNanos() - nowNs;
+            if (leftNs <= 0) abandon("it has not responded for " + stallLimit.toSeconds() + " s");
+            else if (nowNs - startedNs > MAX_STALL_LIMITS * stallLimit.toNanos()) abandon("it is too slow");
+            else nextCheck = timer.schedule(this::check, leftNs, TimeUnit.NANOSECONDS);
+        }
+
+        void abandon(String reason) {
+            if (!isTaken.getAndSet(true)) {
+                threads.remove(this);
+                release.run();
+            }
+            if (finish(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, reason))) progress.abandon();
+        }
+
+        /// Whether this is the first result, which counts.
+        private boolean finish(StoreResult<T> result) {
+            if (!unfinished.remove(this)) return false;
+            var check = nextCheck;
+            if (check != null) check.cancel(false);
+            try {
+                loop.execute(() -> promise.complete(result));
+            } catch (RejectedExecutionException e) {
+                LOG.debug("the loop that waited for {} has ended", location, e);
+            }
+            return true;
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.millrace.store;
+
+import static io.millrace.store.StoreCalls.assertFails;
+import static io.millrace.store.StoreCalls.value;
+import static io.millrace.store.StoreFailure.Kind.REFUSED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ObjectStoreUrl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class FolderStoreTest extends ObjectStoreContract {
+
+    @TempDir
+    Path directory;
+
+    @Override
+    StoreCalls openStore() {
+        return open(directory);
+    }
+
+    private static StoreCalls open(Path root) {
+        return StoreCalls.open("file://" + root, Map.of(), STALL_LIMIT);
+    }
+
+    @Test
+    void aMissingFolderIsRefusedAndNotCreated() {
+        try (var store = open(directory.resolve("missing"))) {
+            assertRefusesEverything(store, "there is no folder");
+        }
+        assertFalse(Files.exists(directory.resolve("missing")));
+    }
+
+    @Test
+    void aFolderThatIsUnmountedIsRefusedUntilItIsBack() throws IOException {
+        var root = Files.createDirectory(directory.resolve("mount"));
+        try (var store = open(root)) {
+            value(store.put("key", "text"));
+            Files.move(root, directory.resolve("away"));
+            Files.createDirectory(root);
+            assertRefusesEverything(store, "mount it");
+            Files.move(directory.resolve("away"), root, StandardCopyOption.REPLACE_EXISTING);
+            assertEquals("text", value(store.text("key", 4)));
+        }
+    }
+
+    @Test
+    void anEmptyFolderIsRefusedIfTheClusterHasObjects() {
+        var url = new ObjectStoreUrl.Folder(directory.toString());
+        try (var store = new StoreCalls(ObjectStores.open(url, ConfigValues.EMPTY, () -> true))) {
+            assertRefusesEverything(store, "mount it");
+        }
+    }
+
+    private static void assertRefusesEverything(StoreCalls store, String message) {
+        for (var result : List.of(
+                store.text("key", 4),
+                store.get("key", 0, 1),
+                store.put("key", "other"),
+                store.list("", ""),
+                store.listFolders("", ""),
+                store.delete("key"))) assertFails(REFUSED, message, result);
+    }
+
+    @Test
+    void aListingHasPagesAndLeavesOutEmptyDirectories() throws IOException {
+        Files.createDirectories(directory.resolve("t/empty/inside"));
+        for (int i = 0; i < ObjectStore.MAX_LISTED; i++) Files.createFile(directory.resolve("t/a-%04d".formatted(i)));
+        Files.createFile(Files.createDirectory(directory.resolve("t/a")).resolve("last"));
+        try (var store = openStore()) {
+            var first = value(store.list("", ""));
+            assertTrue(first.hasMore());
+            assertEquals(List.of("t/a/last"), keys(store.list("", first.lastKey())));
+            assertEquals(List.of("t/a/"), keys(store.listFolders("t/", "")));
+        }
+    }
+
+    @Test
+    void onlyOldFilesOfUnfinishedWritesAreDeleted() throws IOException {
+        var staging = Files.createDirectory(directory.resolve(".staging"));
+        var old = Files.setLastModifiedTime(Files.createFile(staging.resolve("old")), FileTime.fromMillis(0));
+        var ofOtherNode = Files.createFile(staging.resolve("new"));
+        try (var store = openStore()) {
+            value(store.put("key", "text"));
+            assertEquals(List.of("key"), keys(store.list("", "")));
+        }
+        assertFalse(Files.exists(old));
+        assertTrue(Files.exists(ofOtherNode));
+    }
+}

@@ -1,0 +1,110 @@
+package io.millrace.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ObjectStoreUrl;
+import io.millrace.model.Promise;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/// Makes the requests of a store, and waits for their results. The test's thread is the event loop.
+public final class StoreCalls implements AutoCloseable {
+
+    private final ObjectStore store;
+    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+
+    public StoreCalls(ObjectStore store) {
+        this.store = store;
+    }
+
+    static StoreCalls open(String url, Map<String, String> settings, Duration stallLimit) {
+        return new StoreCalls(ObjectStores.open(
+                ObjectStoreUrl.parse(url).orElseThrow(), ConfigValues.of(settings), () -> false, stallLimit));
+    }
+
+    Promise<StoreResult<Boolean>> startPut(String key, ObjectBody body) {
+        return store.put(key, body, tasks::add);
+    }
+
+    public StoreResult<Boolean> put(String key, ObjectBody body) {
+        return await(startPut(key, body));
+    }
+
+    public StoreResult<Boolean> put(String key, String text) {
+        return put(key, ObjectBody.of(text.getBytes(UTF_8)));
+    }
+
+    public StoreResult<ByteBuffer> get(String key, long positionBytes, int lengthBytes) {
+        return await(store.get(key, positionBytes, lengthBytes, tasks::add));
+    }
+
+    public StoreResult<String> text(String key, int maxBytes) {
+        return await(store.getAll(key, maxBytes, tasks::add))
+                .map(bytes -> UTF_8.decode(bytes).toString());
+    }
+
+    public StoreResult<Listing> list(String prefix, String after) {
+        return await(store.list(prefix, after, tasks::add));
+    }
+
+    public StoreResult<Listing> listFolders(String prefix, String after) {
+        return await(store.listFolders(prefix, after, tasks::add));
+    }
+
+    public StoreResult<Boolean> delete(String key) {
+        return await(store.delete(key, tasks::add));
+    }
+
+    /// All objects below `prefix`, from all pages.
+    public List<Listing.Entry> listAll(String prefix) {
+        var page = value(list(prefix, ""));
+        var entries = new ArrayList<>(page.entries());
+        while (page.hasMore()) {
+            page = value(list(prefix, page.lastKey()));
+            entries.addAll(page.entries());
+        }
+        return entries;
+    }
+
+    <T> T await(Promise<T> promise) {
+        try {
+            while (!promise.isDone()) {
+                var task = tasks.poll(2, TimeUnit.MINUTES);
+                if (task == null) throw new AssertionError("the request has no result");
+                task.run();
+            }
+            return promise.value();
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /// The value of a result that must be a success.
+    public static <T> T value(StoreResult<T> result) {
+        return switch (result) {
+            case StoreResult.Success<T>(var value) -> value;
+            case StoreResult.Failed<T>(var failure) -> throw new AssertionError(failure);
+        };
+    }
+
+    /// Asserts that a result is a failure of this kind, whose message contains `text`.
+    static void assertFails(StoreFailure.Kind kind, String text, StoreResult<?> result) {
+        if (!(result instanceof StoreResult.Failed<?>(var failure))) throw new AssertionError("a success: " + result);
+        assertEquals(kind, failure.kind(), failure.message());
+        assertTrue(failure.message().contains(text), failure.message());
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}
