@@ -338,6 +338,11 @@ public final class Partition {
         return isOffline ? offlineRefusal() : role.leadership().appendRefusal(acks);
     }
 
+    /// Whether the topic belongs to another cluster, whose records this one only reads from the object store.
+    boolean isFollowed() {
+        return replication.isFollowed(id().topicId());
+    }
+
     /// Whether this node leads the partition, and its log can be used.
     public boolean isLeader() {
         return role.leadership().isLocalLeader() && !isOffline;

@@ -103,6 +103,15 @@ final class PartitionAppender implements PartitionExtension.Host {
                             "clients may not write to internal topic " + partition.topic()),
                     release);
         }
+        if (partition.isFollowed()
+                && !(options.isFromNode() && partition.topic().equals(TopicNameRules.SCHEMAS))) {
+            return refused(
+                    new Refused(
+                            Errors.POLICY_VIOLATION,
+                            "%s is read-only: this cluster follows the object store of another one"
+                                    .formatted(partition.topic())),
+                    release);
+        }
         var filters = extensions.filters();
         var config = options.isFromNode() ? partition.config().forDeadLetters() : partition.config();
         var result = validate(() -> validator.validate(records, config, replication.recordValidator(), filters));

@@ -198,6 +198,8 @@ final class PartitionTransactions {
 
     /// Appends the marker of a transaction, unless the log has it; see [Partition#endTransaction].
     Promise<Errors> end(TransactionEnd end, long timeoutMs) {
+        // it has no records of the transaction, and a marker would take the offset of a record in the store
+        if (partition.isFollowed()) return Promise.completed(Errors.NONE);
         var known = log.producers().find(end.producerId());
         var error = known == null ? Errors.NONE : checkMarker(end, known);
         if (error != Errors.NONE)

@@ -32,8 +32,10 @@ public final class RecordDeletions {
         return consumed;
     }
 
-    /// Whether DeleteRecords is allowed: with every cleanup policy but `compact` alone.
+    /// Whether DeleteRecords is allowed: with every cleanup policy but `compact` alone, unless the topic is
+    /// read-only.
     public boolean areAllowed() {
+        if (partition.isFollowed()) return false;
         var config = partition.config().log();
         return config.deletesOldSegments() || !config.compaction().isEnabled();
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -263,6 +264,11 @@ final class ShardReplication {
     /// Closes the log of a partition that has failed, and opens it again as soon as possible.
     void reopen(Partition partition) {
         reopener.accept(partition);
+    }
+
+    /// See [Partition#isFollowed].
+    boolean isFollowed(Uuid topic) {
+        return image.get().remoteLogs().followed().contains(topic);
     }
 
     /// See [DiskQuotaRefusal].

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// DeleteRecords, versions 0 to 2: deletes all records before an offset. The response is sent when all in-sync
 /// replicas have deleted them, so that they do not reappear with the next leader.
 ///
-/// Refused with `POLICY_VIOLATION` for topics that are only compacted, as in Kafka.
+/// Refused with `POLICY_VIOLATION` for topics that are only compacted, as in Kafka, and for read-only topics.
 public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequestData, DeleteRecordsResponseData> {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeleteRecordsHandler.class);

@@ -42,6 +42,7 @@ import io.millrace.metadata.image.AclCodec;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
+import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.ProvenanceCodec;
 import io.millrace.metadata.image.RemoteLogCodec;
 import io.millrace.metadata.image.ValueCodecs;
@@ -181,6 +182,11 @@ public final class ControllerCommandCodec {
             case AdvanceStoreClock(var clock) -> {
                 RemoteLogCodec.write(clock, out);
                 yield 43;
+            }
+            case StoreCommand.CompleteRestore() -> 44;
+            case StoreCommand.FollowTopics(var source) -> {
+                out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(source)));
+                yield 45;
             }
             case DeleteTopics(var topics) -> {
                 out.list(topics, topic -> CommandValueCodecs.write(topic, out));
@@ -339,6 +345,8 @@ public final class ControllerCommandCodec {
                         in.number(), in.uuid(), in.list(() -> CommandValueCodecs.returnedReplica(in)));
             case 42 -> new UpdateRemoteLogs(in.number(), in.list(() -> CommandValueCodecs.remoteLogChange(in)));
             case 43 -> new AdvanceStoreClock(RemoteLogCodec.clock(in));
+            case 44 -> new StoreCommand.CompleteRestore();
+            case 45 -> new StoreCommand.FollowTopics(MetadataRecordCodec.decode(in.bytes()));
             case 40 ->
                 new AddDeadLetterSources(
                         in.text(), in.list(() -> ProvenanceCodec.source(in)), in.optional(() -> createTopics(in)));

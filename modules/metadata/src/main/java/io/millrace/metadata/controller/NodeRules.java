@@ -43,6 +43,10 @@ final class NodeRules {
     private NodeRules() {}
 
     static ControllerResult allocateId(ClusterImage image, AllocateNodeId command) {
+        // a new node would serve clients at once; it repeats its request after this error
+        if (image.remoteLogs().isRestoring())
+            return ControllerResult.responseOnly(
+                    new Refused(Errors.REQUEST_TIMED_OUT, "the cluster is being restored"));
         var known = image.nodes().stream()
                 .filter(node ->
                         isKnown(command.directoryId()) && node.directoryId().equals(command.directoryId()))

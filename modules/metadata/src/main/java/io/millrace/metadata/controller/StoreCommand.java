@@ -1,6 +1,8 @@
 package io.millrace.metadata.controller;
 
 import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.RemoteLogs;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.PartitionId;
 import java.util.List;
@@ -32,4 +34,17 @@ public sealed interface StoreCommand extends ControllerCommand {
 
     /// Advances the [StoreClock]; see [StoreClock#merge].
     record AdvanceStoreClock(StoreClock clock) implements StoreCommand {}
+
+    /// Group offsets and schemas are back, see [RemoteLogs#isRestoring].
+    record CompleteRestore() implements StoreCommand {}
+
+    /// A read-only cluster takes topics over from a backup, see [FollowedTopics].
+    ///
+    /// @param source builds an image with these topics as they are in the backup, and tombstones of deleted topics
+    record FollowTopics(List<MetadataRecord> source) implements StoreCommand {
+
+        public FollowTopics {
+            source = List.copyOf(source);
+        }
+    }
 }

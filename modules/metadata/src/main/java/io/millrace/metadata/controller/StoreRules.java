@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Decides changes of remote logs and of the clock of the object store.
 ///
 /// Invariants: only the leader of the current epoch changes a remote log; neither its start nor its end goes back;
-/// its objects begin at or before its start.
+/// its objects begin at or before its start. The remote logs of followed topics change only with their backups.
 final class StoreRules {
 
     private StoreRules() {}
@@ -31,6 +31,12 @@ final class StoreRules {
         var records = switch (command) {
             case UpdateRemoteLogs update -> update(image, update);
             case AdvanceStoreClock(var clock) -> advance(image.remoteLogs().clock(), clock);
+            case StoreCommand.CompleteRestore() ->
+                image.remoteLogs().isRestoring()
+                        ? List.<MetadataRecord>of(new MetadataRecord.RestoringSet(false))
+                        : List.<MetadataRecord>of();
+            case StoreCommand.FollowTopics(var source) ->
+                FollowedTopics.decide(image, ClusterImage.EMPTY.after(source, 0));
         };
         return new ControllerResult(records, new ControllerResponse.Done());
     }
@@ -44,6 +50,7 @@ final class StoreRules {
         var changed = new LinkedHashMap<PartitionId, RemoteLog>();
         for (var change : command.changes()) {
             if (!isLeader(image, command.leader(), change)) continue;
+            if (image.remoteLogs().followed().contains(change.partition().topicId())) continue;
             var before =
                     changed.getOrDefault(change.partition(), image.remoteLogs().of(change.partition()));
             var after = apply(before, change);

@@ -20,11 +20,13 @@ import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
 import io.millrace.metadata.image.MetadataRecord.QuotaUnset;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
+import io.millrace.metadata.image.MetadataRecord.RestoringSet;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
 import io.millrace.metadata.image.MetadataRecord.ScramUnset;
 import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
+import io.millrace.metadata.image.MetadataRecord.TopicFollowed;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
@@ -128,6 +130,7 @@ final class ClusterImageBuilder {
             case ViewDeleted(var id) -> {
                 check(views.find(id).isPresent(), "there is no view " + id);
                 views = views.without(id);
+                remoteLogs.removeTopic(id);
                 provenance = provenance.without(id);
             }
             case ViewCreatorSet(var id, var creator) -> {
@@ -143,6 +146,11 @@ final class ClusterImageBuilder {
                 remoteLogs.set(partition, log);
             }
             case StoreClockSet(var clock) -> remoteLogs.setClock(clock);
+            case TopicFollowed(var id) -> {
+                check(hasTopic(id) || views.find(id).isPresent(), "there is no topic " + id);
+                remoteLogs.follow(id);
+            }
+            case RestoringSet(boolean isRestoring) -> remoteLogs.setRestoring(isRestoring);
             case ConfigSet(var resource, var name, var value) ->
                 changeConfigs(resource, settings -> settings.put(name, value));
             case ConfigUnset(var resource, var name) -> changeConfigs(resource, settings -> settings.remove(name));
@@ -250,7 +258,10 @@ final class ClusterImageBuilder {
         deletedIds.add(id);
         provenance = provenance.without(id);
         remoteLogs.removeTopic(id);
-        for (var view : views.ofSource(id)) provenance = provenance.without(view.id());
+        for (var view : views.ofSource(id)) {
+            provenance = provenance.without(view.id());
+            remoteLogs.removeTopic(view.id());
+        }
         views = views.withoutSource(id);
         removeConfigs(ConfigResource.topic(name));
     }

@@ -70,10 +70,16 @@ public final class FieldReader {
         return new Uuid(fixedLong(), fixedLong());
     }
 
-    public String text() {
+    /// A view of length-prefixed bytes.
+    public ByteBuffer bytes() {
         int length = count();
         var slice = bytes.slice(bytes.position(), length);
         bytes.position(bytes.position() + length);
+        return slice;
+    }
+
+    public String text() {
+        var slice = bytes();
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(slice).toString();
         } catch (CharacterCodingException e) {
@@ -101,10 +107,7 @@ public final class FieldReader {
 
     /// A length-prefixed section, as a separate reader.
     FieldReader nested() {
-        int length = count();
-        var inner = new FieldReader(bytes.slice(bytes.position(), length));
-        bytes.position(bytes.position() + length);
-        return inner;
+        return new FieldReader(bytes());
     }
 
     private long unsignedVarint() {

@@ -66,6 +66,12 @@ public final class FieldWriter {
         }
     }
 
+    /// The bytes from position to limit, with a length prefix.
+    public void bytes(ByteBuffer value) {
+        count(value.remaining());
+        append(value.duplicate());
+    }
+
     /// One of the values in `values`, as its position in one byte.
     public <T> void choice(T value, List<T> values) {
         int position = values.indexOf(value);

@@ -14,9 +14,11 @@ import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
+import io.millrace.metadata.image.MetadataRecord.RestoringSet;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
 import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
+import io.millrace.metadata.image.MetadataRecord.TopicFollowed;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
@@ -84,6 +86,8 @@ final class ImageRecords {
 
     private static void addRemoteLogs(RemoteLogs logs, List<MetadataRecord> records) {
         if (!logs.clock().equals(StoreClock.NONE)) records.add(new StoreClockSet(logs.clock()));
+        if (logs.isRestoring()) records.add(new RestoringSet(true));
+        for (var topic : logs.followed()) records.add(new TopicFollowed(topic));
         for (var topic : new TreeSet<>(logs.topics()))
             logs.ofTopic(topic)
                     .forEach((index, log) -> records.add(new RemoteLogSet(new PartitionId(topic, index), log)));

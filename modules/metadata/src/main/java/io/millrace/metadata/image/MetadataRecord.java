@@ -74,6 +74,12 @@ public sealed interface MetadataRecord {
     /// The clock of the object store advanced, or a backup is complete.
     record StoreClockSet(StoreClock clock) implements MetadataRecord {}
 
+    /// A topic or a view belongs to another cluster, whose backups this cluster follows. It can only be read.
+    record TopicFollowed(Uuid topic) implements MetadataRecord {}
+
+    /// The cluster was made from a backup and lacks its group offsets and schemas, or has them now.
+    record RestoringSet(boolean isRestoring) implements MetadataRecord {}
+
     record ConfigSet(ConfigResource resource, String name, String value) implements MetadataRecord {}
 
     /// A setting of a resource was removed.

@@ -20,11 +20,13 @@ import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
 import io.millrace.metadata.image.MetadataRecord.QuotaUnset;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
+import io.millrace.metadata.image.MetadataRecord.RestoringSet;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
 import io.millrace.metadata.image.MetadataRecord.ScramUnset;
 import io.millrace.metadata.image.MetadataRecord.StoreClockSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
+import io.millrace.metadata.image.MetadataRecord.TopicFollowed;
 import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
@@ -42,7 +44,7 @@ import java.util.List;
 /// image.
 public final class MetadataRecordCodec {
 
-    private static final int LAST_TYPE = 30;
+    private static final int LAST_TYPE = 32;
 
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
@@ -252,6 +254,14 @@ public final class MetadataRecordCodec {
                 RemoteLogCodec.write(clock, out);
                 yield 30;
             }
+            case TopicFollowed(var topic) -> {
+                out.uuid(topic);
+                yield 31;
+            }
+            case RestoringSet(boolean isRestoring) -> {
+                out.flag(isRestoring);
+                yield 32;
+            }
         };
     }
 
@@ -311,6 +321,8 @@ public final class MetadataRecordCodec {
             case 28 -> new DeadLetterSourcesSet(in.uuid(), ProvenanceCodec.sources(in));
             case 29 -> new RemoteLogSet(ValueCodecs.partitionId(in), RemoteLogCodec.log(in));
             case 30 -> new StoreClockSet(RemoteLogCodec.clock(in));
+            case 31 -> new TopicFollowed(in.uuid());
+            case 32 -> new RestoringSet(in.flag());
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

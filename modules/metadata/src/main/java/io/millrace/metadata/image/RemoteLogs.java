@@ -8,19 +8,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// What the cluster has in the object store, by partition. Immutable; unchanged topics are shared between images.
 public final class RemoteLogs {
 
-    static final RemoteLogs NONE = new RemoteLogs(Map.of(), StoreClock.NONE);
+    static final RemoteLogs NONE = new RemoteLogs(Map.of(), StoreClock.NONE, Set.of(), false);
 
     private final Map<Uuid, Map<Integer, RemoteLog>> byTopic;
     private final StoreClock clock;
+    private final Set<Uuid> followed;
+    private final boolean isRestoring;
 
-    private RemoteLogs(Map<Uuid, Map<Integer, RemoteLog>> byTopic, StoreClock clock) {
+    private RemoteLogs(
+            Map<Uuid, Map<Integer, RemoteLog>> byTopic, StoreClock clock, Set<Uuid> followed, boolean isRestoring) {
         this.byTopic = byTopic;
         this.clock = clock;
+        this.followed = followed;
+        this.isRestoring = isRestoring;
     }
 
     /// [RemoteLog#NONE] if the partition was never tiered.
@@ -40,6 +47,18 @@ public final class RemoteLogs {
 
     public StoreClock clock() {
         return clock;
+    }
+
+    /// The topics and views that a read-only cluster has from the backups of another one, in the order of their
+    /// ids. Clients can only read them.
+    public Set<Uuid> followed() {
+        return followed;
+    }
+
+    /// Whether a restore has yet to bring back group offsets and schemas. Meanwhile no node joins, and no backup
+    /// is taken.
+    public boolean isRestoring() {
+        return isRestoring;
     }
 
     /// The partitions of existing topics whose [RemoteLog] differs from that in `earlier`.
@@ -63,10 +82,15 @@ public final class RemoteLogs {
         private final RemoteLogs before;
         private final Map<Uuid, Map<Integer, RemoteLog>> changed = new LinkedHashMap<>();
         private StoreClock clock;
+        private boolean isRestoring;
+
+        /// Null while it is unchanged.
+        private @Nullable Set<Uuid> followed;
 
         Builder(RemoteLogs before) {
             this.before = before;
             this.clock = before.clock;
+            this.isRestoring = before.isRestoring;
         }
 
         void set(PartitionId partition, RemoteLog log) {
@@ -76,6 +100,21 @@ public final class RemoteLogs {
 
         void removeTopic(Uuid topic) {
             if (changed.containsKey(topic) || before.byTopic.containsKey(topic)) changed.put(topic, new TreeMap<>());
+            if (followed != null || before.followed.contains(topic))
+                mutableFollowed().remove(topic);
+        }
+
+        void follow(Uuid topic) {
+            mutableFollowed().add(topic);
+        }
+
+        private Set<Uuid> mutableFollowed() {
+            if (followed == null) followed = new TreeSet<>(before.followed);
+            return followed;
+        }
+
+        void setRestoring(boolean value) {
+            isRestoring = value;
         }
 
         void setClock(StoreClock newClock) {
@@ -83,13 +122,22 @@ public final class RemoteLogs {
         }
 
         RemoteLogs build() {
-            if (changed.isEmpty()) return clock.equals(before.clock) ? before : new RemoteLogs(before.byTopic, clock);
+            if (changed.isEmpty()
+                    && followed == null
+                    && clock.equals(before.clock)
+                    && isRestoring == before.isRestoring) return before;
+            var topics = followed == null ? before.followed : Collections.unmodifiableSet(followed);
+            return new RemoteLogs(buildLogs(), clock, topics, isRestoring);
+        }
+
+        private Map<Uuid, Map<Integer, RemoteLog>> buildLogs() {
+            if (changed.isEmpty()) return before.byTopic;
             var all = new LinkedHashMap<>(before.byTopic);
             changed.forEach((topic, logs) -> {
                 if (logs.isEmpty()) all.remove(topic);
                 else all.put(topic, Collections.unmodifiableMap(logs));
             });
-            return new RemoteLogs(Collections.unmodifiableMap(all), clock);
+            return Collections.unmodifiableMap(all);
         }
     }
 }

@@ -90,6 +90,7 @@ import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.PartitionState;
@@ -231,6 +232,8 @@ class ControllerCommandCodecTest {
                             List.of(TestController.topic("dlq.a", 1, 1)), new CreationDefaults(1, -1), 7, false)),
             new ReportScannedDeadLetters(ID, 3, List.of("orders")),
             new StoreCommand.AdvanceStoreClock(new StoreClock(3, 2, 1)),
+            new StoreCommand.CompleteRestore(),
+            new StoreCommand.FollowTopics(List.of(new MetadataRecord.TopicTombstone(ID))),
             new StoreCommand.UpdateRemoteLogs(
                     1,
                     List.of(

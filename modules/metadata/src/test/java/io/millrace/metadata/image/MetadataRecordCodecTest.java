@@ -161,6 +161,8 @@ class MetadataRecordCodecTest {
                     "1d012401020304050607081112131415161718" + "00" + "020a01" + "0601640e" + "080c060264" + "146428"
                             + "0864283c"),
             Map.entry(new MetadataRecord.StoreClockSet(new StoreClock(3, 2, 1)), "1e0103060402"),
+            Map.entry(new MetadataRecord.TopicFollowed(ID), "1f011001020304050607081112131415161718"),
+            Map.entry(new MetadataRecord.RestoringSet(true), "20010101"),
             Map.entry(
                     new DeadLetterSourcesSet(
                             ID,

@@ -1,0 +1,99 @@
+package io.millrace.metadata.controller;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
+import io.millrace.metadata.image.MetadataRecord.ConfigSet;
+import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
+import io.millrace.metadata.image.MetadataRecord.NodeIdAllocated;
+import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
+import io.millrace.metadata.image.MetadataRecord.NodeRemoved;
+import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
+import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
+import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
+import io.millrace.metadata.image.MetadataRecord.RestoringSet;
+import io.millrace.metadata.image.MetadataRecord.TopicFollowed;
+import io.millrace.metadata.image.MetadataRecord.VotersChanged;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.RemoteLogs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Computes the metadata with which a new cluster begins, from the image in a backup of a lost one.
+///
+/// The lost cluster may have decided more than its backup has, and its clients may still run. Invariant: the new
+/// cluster uses no producer id or epoch that the lost one has used. So each skips the gap of [RecoveredMetadata].
+public final class RestoredMetadata {
+
+    private final String clusterId;
+    private final int node;
+    private final boolean isReadOnly;
+
+    private RestoredMetadata(String clusterId, int node, boolean isReadOnly) {
+
+        this.clusterId = clusterId;
+        this.node = node;
+        this.isReadOnly = isReadOnly;
+    }
+
+    /// The result has no nodes, and [RemoteLogs#isRestoring]. Each partition has one replica, which leads when
+    /// its node is activated; the balancer adds the others when nodes join.
+    ///
+    /// @param clusterId  of the new cluster
+    /// @param node       its first node
+    /// @param isReadOnly whether it only follows the backups of a cluster that goes on
+    public static ClusterImage of(ClusterImage backup, String clusterId, int node, boolean isReadOnly) {
+        var restored = new RestoredMetadata(clusterId, node, isReadOnly);
+        var records = new ArrayList<MetadataRecord>();
+        for (var record : backup.records()) restored.convert(record).ifPresent(records::add);
+        records.add(new ProducerIdsAllocated(
+                node, backup.properties().nextProducerId() + RecoveredMetadata.PRODUCER_ID_GAP));
+        records.add(new RestoringSet(true));
+        if (isReadOnly)
+            for (var topic : backup.readableTopics())
+                if (!topic.isInternal()) records.add(new TopicFollowed(topic.id()));
+        return ClusterImage.EMPTY.after(records, 0);
+    }
+
+    /// Empty for what describes the nodes of the lost cluster, or their disks.
+    private Optional<MetadataRecord> convert(MetadataRecord record) {
+        return switch (record) {
+            case ClusterCreated _ -> Optional.of(new ClusterCreated(clusterId));
+            case NodeRegistered _, NodeRemoved _, NodeIdAllocated _, VotersChanged _, DiskQuotaExceeded _ ->
+                Optional.empty();
+            case PartitionCreated(var topic, int index, var state) ->
+                Optional.of(new PartitionCreated(topic, index, onFirstNode(state)));
+            case RemoteLogSet(var partition, var log) -> Optional.of(new RemoteLogSet(partition, withVersionGap(log)));
+            case ConfigSet setting when !isRestored(setting) -> Optional.empty();
+            default -> Optional.of(record);
+        };
+    }
+
+    private PartitionState onFirstNode(PartitionState state) {
+        return new PartitionState(
+                List.of(node),
+                List.of(),
+                List.of(node),
+                PartitionState.NO_LEADER,
+                Math.addExact(state.leaderEpoch(), RecoveredMetadata.EPOCH_GAP),
+                0);
+    }
+
+    /// Read-only clusters take a higher version for a newer one, and may have seen a later backup than this.
+    private RemoteLog withVersionGap(RemoteLog log) {
+        return isReadOnly
+                ? log
+                : new RemoteLog(log.version() + RecoveredMetadata.EPOCH_GAP, log.startOffset(), log.objects());
+    }
+
+    private boolean isRestored(ConfigSet setting) {
+        return switch (setting.resource().kind()) {
+            case BROKER -> setting.resource().equals(ConfigResource.ALL_BROKERS);
+            case TOPIC -> !isReadOnly || FollowedTopics.isFollowed(setting.name());
+            case GROUP, CLIENT_METRICS -> true;
+        };
+    }
+}
