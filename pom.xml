@@ -30,8 +30,8 @@
     <module>modules/replica</module>
     <module>modules/quorum</module>
     <module>modules/client</module>
-    <module>modules/tiering</module>
     <module>modules/request</module>
+    <module>modules/tiering</module>
     <module>modules/queue</module>
     <module>modules/broker</module>
     <module>modules/http</module>

@@ -22,6 +22,10 @@
     <dependency><groupId>io.millrace</groupId><artifactId>metadata</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>replica</artifactId></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>quorum</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>wire</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>rpc</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>client</artifactId></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.tinylog</groupId><artifactId>slf4j-tinylog</artifactId><scope>test</scope></dependency>

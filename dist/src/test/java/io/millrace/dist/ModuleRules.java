@@ -49,17 +49,18 @@ final class ModuleRules {
             Map.entry("dist", 4));
 
     /// Allowed although both modules are in the same layer.
-    private static final Map<String, Set<String>> SAME_LAYER = Map.of(
-            "config", Set.of("model"),
-            "wire", Set.of("model"),
-            "certificate", Set.of("model"),
-            "logdir", Set.of("disk"),
-            "log", Set.of("disk", "logdir"),
-            "replica", Set.of("rpc"),
-            "quorum", Set.of("rpc"),
-            "queue", Set.of("request"),
-            "broker", Set.of("request", "queue", "tiering"),
-            "sim", Set.of("node"));
+    private static final Map<String, Set<String>> SAME_LAYER = Map.ofEntries(
+            Map.entry("config", Set.of("model")),
+            Map.entry("wire", Set.of("model")),
+            Map.entry("certificate", Set.of("model")),
+            Map.entry("logdir", Set.of("disk")),
+            Map.entry("log", Set.of("disk", "logdir")),
+            Map.entry("replica", Set.of("rpc")),
+            Map.entry("quorum", Set.of("rpc")),
+            Map.entry("queue", Set.of("request")),
+            Map.entry("tiering", Set.of("request")),
+            Map.entry("broker", Set.of("request", "queue", "tiering")),
+            Map.entry("sim", Set.of("node")));
 
     /// Forbidden although the other module is in a lower layer.
     private static final Map<String, Set<String>> FORBIDDEN = Map.ofEntries(

@@ -1,8 +1,6 @@
 package io.millrace.tiering;
 
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.Node;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
@@ -12,7 +10,7 @@ import io.millrace.tiering.access.MeteredStore;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.access.StoreCheck;
 import io.millrace.tiering.access.TieringConfig;
-import io.millrace.tiering.backup.BackupSchedule;
+import io.millrace.tiering.backup.Backups;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
@@ -26,7 +24,7 @@ public final class TieringRuntime {
     private final StoreCheck check;
     private final PerShard<StoreAccess> access;
     private final StoreAccess first;
-    private final BackupSchedule backups;
+    private final Backups backups;
 
     /// Nothing is sent to the store before the first metadata arrives.
     ///
@@ -39,7 +37,7 @@ public final class TieringRuntime {
                 shards,
                 shard -> new StoreAccess(shard, context, store, check, setup.config(), seed(idGenerator.get())));
         this.first = access.all().getFirst();
-        this.backups = new BackupSchedule(first);
+        this.backups = new Backups(first, shards);
         context.metrics()
                 .gauge(
                         "millrace_object_store_usable",
@@ -61,25 +59,18 @@ public final class TieringRuntime {
             check.start(shard.image().clusterId());
             scheduleTick();
         }
-        if (isResponsible(shard.image()) && !isResponsible(before)) backups.tick();
+        backups.onMetadataUpdate(before);
     }
 
     private void scheduleTick() {
         first.loop().schedule(first.config().tick().toNanos(), () -> {
             scheduleTick();
-            if (isResponsible(first.image())) backups.tick();
+            backups.tick();
         });
     }
 
-    /// Whether this node does the work that belongs to no partition: as the active node with the lowest id.
-    private boolean isResponsible(ClusterImage image) {
-        if (first.config().isReadOnly() || !image.level().includes(ClusterLevel.OBJECT_STORAGE)) return false;
-        int lowest = image.nodes().stream()
-                .filter(Node::isActive)
-                .mapToInt(Node::id)
-                .min()
-                .orElse(-1);
-        return lowest == first.context().nodeId();
+    public Backups backups() {
+        return backups;
     }
 
     public MeteredStore store() {

@@ -15,12 +15,12 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 ///
 /// @param messages   in the order of their offsets
 /// @param nextOffset the first offset after all that was looked at
-record CommittedRecords(List<StoredMessage> messages, long nextOffset) {
+public record CommittedRecords(List<StoredMessage> messages, long nextOffset) {
 
     /// @param position the first offset that is wanted; a batch may begin before it
     /// @param max      of messages
     /// @throws org.apache.kafka.common.errors.CorruptRecordException when the checksum of a batch is wrong
-    static CommittedRecords of(PartitionData data, long position, int max) {
+    public static CommittedRecords of(PartitionData data, long position, int max) {
         var messages = new ArrayList<StoredMessage>();
         long nextOffset = position;
         if (!(data.records() instanceof MemoryRecords records)) return new CommittedRecords(messages, nextOffset);

@@ -1,65 +1,75 @@
 package io.millrace.tiering.backup;
 
-import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.StoreCommand;
-import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.MetadataRecordCodec;
-import io.millrace.metadata.image.StoreClock;
-import io.millrace.store.ObjectBody;
-import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.StoreAccess;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.millrace.model.Promise;
+import java.time.Duration;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
-/// Advances the [StoreClock], and backs the metadata up at each tick. The active node with the lowest id does
-/// that; if two nodes take themselves for it, no harm is done.
+/// Decides when backups are taken: at each tick, and soon after an upload. Belongs to one event loop.
 ///
-/// Invariant: [StoreClock#backupMs] is the time in an image whose backup is complete in the store. Deletions rely
-/// on that.
-public final class BackupSchedule {
+/// Between the end of a backup and one for an upload lies a pause: a sixth of a tick, and at least four times as
+/// long as the backup took. So uploads cause few requests, and a large backup takes a small part of the time.
+final class BackupSchedule {
 
-    private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
+    private static final int PAUSES_PER_TICK = 6;
+    private static final int PAUSE_FACTOR = 4;
 
-    private final StoreAccess access;
-    private boolean isBackingUp;
-    private boolean isFailing;
-
-    public BackupSchedule(StoreAccess access) {
-        this.access = access;
+    private enum State {
+        IDLE,
+        RUNNING,
+        PAUSING
     }
 
-    /// Advances the clock, and starts a backup unless the last one still runs.
-    public void tick() {
-        advance(new StoreClock(Math.max(1, access.time().nowMs()), 0, 0));
-        if (!isBackingUp && access.check().mayWrite()) backUp(access.image());
+    private final LongSupplier nowNs;
+    private final LongFunction<Promise<Boolean>> timer;
+    private final long tickNs;
+    private final Supplier<Promise<Boolean>> backup;
+
+    private State state = State.IDLE;
+
+    /// Whether something has happened that the last backup, or the running one, may lack.
+    private boolean isDue;
+
+    /// Counts the backups, so that the end of a pause which a tick has cut short has no effect.
+    private long started;
+
+    /// @param timer  completes after a number of nanoseconds
+    /// @param backup takes a backup, and completes also if that fails
+    BackupSchedule(
+            LongSupplier nowNs,
+            LongFunction<Promise<Boolean>> timer,
+            Duration tick,
+            Supplier<Promise<Boolean>> backup) {
+        this.nowNs = nowNs;
+        this.timer = timer;
+        this.tickNs = tick.toNanos();
+        this.backup = backup;
     }
 
-    private void backUp(ClusterImage image) {
-        isBackingUp = true;
-        long wallMs = access.context().clock().wallMs();
-        var encoded =
-                access.onFileThread(() -> StoreResult.of(ObjectBody.of(MetadataRecordCodec.encode(image.records()))));
-        StoreResult.then(encoded, body -> access.store().put(ObjectKeys.BACKUPS + "metadata", body, access.loop()))
-                .thenAccept(result -> {
-                    isBackingUp = false;
-                    if (result instanceof StoreResult.Failed<Boolean>(var failure)) {
-                        if (!isFailing) LOG.warn("the metadata could not be backed up: {}", failure.message());
-                    } else {
-                        advance(new StoreClock(0, image.remoteLogs().clock().nowMs(), wallMs));
-                    }
-                    isFailing = result instanceof StoreResult.Failed<Boolean>;
-                });
+    void onTick() {
+        if (state == State.RUNNING) isDue = true;
+        else start();
     }
 
-    /// A command that fails is made up for by the next tick.
-    private void advance(StoreClock clock) {
-        access.context()
-                .peers()
-                .sendCommand(new StoreCommand.AdvanceStoreClock(clock), access.loop())
-                .thenAccept(response -> {
-                    if (response instanceof ControllerResponse.Refused)
-                        LOG.debug("the clock of the store was not advanced: {}", response);
-                });
+    void onUpload() {
+        if (state == State.IDLE) start();
+        else isDue = true;
+    }
+
+    private void start() {
+        state = State.RUNNING;
+        isDue = false;
+        long number = ++started;
+        long startNs = nowNs.getAsLong();
+        backup.get().thenAccept(_ -> {
+            state = State.PAUSING;
+            long pauseNs = Math.max(tickNs / PAUSES_PER_TICK, PAUSE_FACTOR * (nowNs.getAsLong() - startNs));
+            timer.apply(pauseNs).thenAccept(_ -> {
+                if (number != started) return;
+                if (isDue) start();
+                else state = State.IDLE;
+            });
+        });
     }
 }

@@ -1,0 +1,151 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.FieldReader;
+import io.millrace.metadata.image.FieldWriter;
+import io.millrace.metadata.image.MetadataRecordCodec;
+import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.model.PartitionId;
+import io.millrace.model.record.LogRecord;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+
+/// The format of a backup:
+///
+/// | Bytes | Contents |
+/// |---|---|
+/// | 4 | `MRBK` |
+/// | 4 | the CRC-32C of all that follows |
+/// | 4 | the version of the format |
+/// | rest | the fields of the [Backup], compressed with zlib |
+///
+/// The checksum covers the version, so that damage is not taken for the work of a newer release.
+public final class BackupCodec {
+
+    /// The largest backup that is written or read, before and after compression.
+    static final int MAX_BYTES = 1 << 30;
+
+    private static final int MAGIC = 0x4d52424b;
+    private static final int VERSION = 1;
+    private static final int CRC_POSITION = 4;
+    private static final int VERSION_POSITION = 8;
+    private static final int HEADER_BYTES = 12;
+
+    /// The result of [#decode].
+    public sealed interface Decoded {
+
+        record Valid(Backup backup) implements Decoded {}
+
+        /// @param reason without a capital letter or a full stop
+        record Damaged(String reason) implements Decoded {}
+
+        /// Only a newer release can read the backup.
+        record Newer() implements Decoded {}
+    }
+
+    private BackupCodec() {}
+
+    /// @throws IOException when the backup is larger than [#MAX_BYTES]
+    public static byte[] encode(Backup backup) throws IOException {
+        var fields = fieldsOf(backup);
+        if (fields.length > MAX_BYTES) throw new IOException("a backup of " + fields.length + " bytes is too large");
+        var out = new ByteArrayOutputStream();
+        out.write(new byte[HEADER_BYTES]);
+        try (var deflater = new Deflater(Deflater.BEST_SPEED);
+                var compressed = new DeflaterOutputStream(out, deflater)) {
+            compressed.write(fields);
+        }
+        var bytes = ByteBuffer.wrap(out.toByteArray()).putInt(0, MAGIC).putInt(VERSION_POSITION, VERSION);
+        return bytes.putInt(CRC_POSITION, checksum(bytes)).array();
+    }
+
+    private static byte[] fieldsOf(Backup backup) {
+        var out = new FieldWriter();
+        out.number(backup.image().index());
+        out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(backup.image().records())));
+        out.number(backup.wallMs());
+        out.number(backup.intervalMs());
+        out.list(backup.groups(), group -> write(group, out));
+        out.uuid(backup.schemas().topic());
+        out.number(backup.schemas().endOffset());
+        out.list(backup.schemas().records(), record -> write(record, out));
+        return out.toBytes();
+    }
+
+    private static void write(GroupOffsets group, FieldWriter out) {
+        out.text(group.group());
+        out.flag(group.isShareGroup());
+        out.list(group.offsets(), entry -> {
+            out.uuid(entry.partition().topicId());
+            out.count(entry.partition().index());
+            out.number(entry.offset());
+            out.text(entry.metadata());
+        });
+    }
+
+    private static void write(LogRecord record, FieldWriter out) {
+        out.number(record.timestampMs());
+        out.optional(record.key(), out::bytes);
+        out.optional(record.value(), out::bytes);
+        out.list(record.headers(), header -> {
+            out.text(header.key());
+            out.optional(header.value(), out::bytes);
+        });
+    }
+
+    /// Accepts any bytes, from position to limit.
+    public static Decoded decode(ByteBuffer stored) {
+        var bytes = stored.slice();
+        if (bytes.limit() < HEADER_BYTES || bytes.getInt(0) != MAGIC) return new Decoded.Damaged("it is not a backup");
+        if (bytes.getInt(CRC_POSITION) != checksum(bytes)) return new Decoded.Damaged("its checksum is wrong");
+        if (bytes.getInt(VERSION_POSITION) != VERSION) return new Decoded.Newer();
+        var compressed = new byte[bytes.limit() - HEADER_BYTES];
+        bytes.get(HEADER_BYTES, compressed);
+        try (var fields = new InflaterInputStream(new ByteArrayInputStream(compressed))) {
+            return new Decoded.Valid(backup(new FieldReader(ByteBuffer.wrap(fields.readNBytes(MAX_BYTES)))));
+        } catch (UnreadableRecordException e) {
+            return e.isOfNewerRelease() ? new Decoded.Newer() : new Decoded.Damaged(String.valueOf(e.getMessage()));
+        } catch (IOException | IllegalArgumentException e) {
+            return new Decoded.Damaged(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Backup backup(FieldReader in) {
+        long index = in.longNumber();
+        var image = ClusterImage.EMPTY.after(MetadataRecordCodec.decode(in.bytes()), index);
+        var _ = image.level(); // throws for a level of a newer release
+        return new Backup(
+                image,
+                in.longNumber(),
+                in.longNumber(),
+                in.list(() -> new GroupOffsets(in.text(), in.flag(), in.list(() -> entry(in)))),
+                new SchemaRecords(in.uuid(), in.longNumber(), in.list(() -> record(in))));
+    }
+
+    private static GroupOffsets.Entry entry(FieldReader in) {
+        return new GroupOffsets.Entry(new PartitionId(in.uuid(), in.unsignedNumber()), in.longNumber(), in.text());
+    }
+
+    /// A copy, so that it does not keep the whole backup in memory.
+    private static LogRecord record(FieldReader in) {
+        return new LogRecord(
+                        -1,
+                        in.longNumber(),
+                        in.optional(in::bytes),
+                        in.optional(in::bytes),
+                        in.list(() -> new LogRecord.Header(in.text(), in.optional(in::bytes))))
+                .copy();
+    }
+
+    private static int checksum(ByteBuffer bytes) {
+        var crc = new CRC32C();
+        crc.update(bytes.slice(VERSION_POSITION, bytes.limit() - VERSION_POSITION));
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,129 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.controller.ControllerCommand;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.FollowedTopics;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.StoreClock;
+import io.millrace.model.Promise;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings a read-only cluster up to the newest backup of the store's owner: topics, remote logs and schemas.
+/// Writes nothing to the store. Belongs to one event loop.
+final class BackupFollower {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupFollower.class);
+
+    /// The second round takes over the names that deletions of the first have freed.
+    private static final int ROUNDS = 2;
+
+    private final StoredBackups stored;
+    private final ClusterClient cluster;
+    private final SchemaLog schemaLog;
+    private final FileThread fileThread;
+    private final Function<ControllerCommand, Promise<ControllerResponse>> controller;
+
+    private @Nullable BackupKey followedKey;
+    private SchemaRecords followedSchemas = SchemaRecords.NONE;
+    private List<String> hiddenNames = List.of();
+
+    BackupFollower(
+            StoredBackups stored,
+            ClusterClient cluster,
+            SchemaLog schemaLog,
+            FileThread fileThread,
+            Function<ControllerCommand, Promise<ControllerResponse>> controller) {
+        this.stored = stored;
+        this.cluster = cluster;
+        this.schemaLog = schemaLog;
+        this.fileThread = fileThread;
+        this.controller = controller;
+    }
+
+    /// Follows the newest backup, unless that was done.
+    ///
+    /// @return what the clock of the store may be advanced to
+    Promise<StoreResult<StoreClock>> follow() {
+        return StoreResult.then(stored.contents(), contents -> {
+            var candidates = contents.candidates();
+            if (contents.owner().equals(cluster.image().clusterId()))
+                return failed("this cluster owns the store, so object.store.read.only only stops its uploads");
+            if (candidates.isEmpty()) return failed("the store has no backup");
+            if (candidates.getFirst().equals(followedKey)) return Promise.completed(StoreResult.of(StoreClock.NONE));
+            return StoreResult.then(stored.readNewest(candidates), search -> {
+                var backup = search.backup();
+                if (backup == null)
+                    return failed(
+                            search.needsNewerRelease() ? "only a newer release can read them" : "all are damaged");
+                return follow(backup)
+                        .map(result -> result.map(_ -> {
+                            followedKey = candidates.getFirst();
+                            long clockMs = backup.image().remoteLogs().clock().nowMs();
+                            return new StoreClock(clockMs, clockMs, backup.wallMs());
+                        }));
+            });
+        });
+    }
+
+    /// Schemas come before the records that need them, unless their topic is new. Records do not wait for schemas
+    /// that cannot be written now.
+    private Promise<StoreResult<Boolean>> follow(Backup backup) {
+        return followSchemas(backup.schemas())
+                .flatMap(_ -> StoreResult.then(followTopics(backup.image(), ROUNDS), _ -> {
+                    reportHidden(FollowedTopics.hiddenNames(cluster.image(), backup.image()));
+                    return followSchemas(backup.schemas());
+                }));
+    }
+
+    private Promise<StoreResult<Boolean>> followSchemas(SchemaRecords wanted) {
+        boolean isDone = wanted.topic().equals(followedSchemas.topic())
+                && wanted.records().equals(followedSchemas.records());
+        if (isDone || !cluster.image().remoteLogs().followed().contains(wanted.topic()))
+            return Promise.completed(StoreResult.of(true));
+        return schemaLog
+                .write(wanted)
+                .map(result -> result.map(_ -> {
+                    followedSchemas = wanted;
+                    return true;
+                }));
+    }
+
+    private Promise<StoreResult<Boolean>> followTopics(ClusterImage source, int rounds) {
+        var image = cluster.image();
+        return StoreResult.then(
+                fileThread.run(() -> StoreResult.of(FollowedTopics.commands(image, source))), commands -> {
+                    var done = Promise.completed(StoreResult.of(true));
+                    for (var command : commands) done = StoreResult.then(done, _ -> send(command));
+                    return commands.isEmpty() || rounds == 1
+                            ? done
+                            : StoreResult.then(done, _ -> followTopics(source, rounds - 1));
+                });
+    }
+
+    private Promise<StoreResult<Boolean>> send(ControllerCommand command) {
+        return controller
+                .apply(command)
+                .flatMap(response -> response instanceof ControllerResponse.Refused refused
+                        ? failed(refused.message())
+                        : Promise.completed(StoreResult.of(true)));
+    }
+
+    private void reportHidden(List<String> names) {
+        if (!names.isEmpty() && !names.equals(hiddenNames))
+            LOG.warn(
+                    "these topics of the object store are not followed while this cluster has others"
+                            + " of the same names: {}",
+                    String.join(", ", names));
+        hiddenNames = names;
+    }
+
+    private static <T> Promise<StoreResult<T>> failed(String reason) {
+        return Promise.completed(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, reason));
+    }
+}

@@ -1,0 +1,175 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.image.StoreClock;
+import io.millrace.model.Promise;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.StoreCheck;
+import io.millrace.tiering.access.TieringConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes backups, one at a time, and deletes old ones. Several nodes may do that at once without harm. Belongs to
+/// one event loop.
+///
+/// Invariants: what cannot be collected now is taken from the previous backup. A backup is deleted only after a
+/// newer one was read back intact.
+final class BackupWriter {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
+
+    /// How many backups are kept.
+    static final int GENERATIONS = 5;
+
+    /// After each backup; the rest waits for the next one.
+    private static final int MAX_DELETIONS = 20;
+
+    /// See [StoreCheck#mayWrite] and [StoreCheck#mayDelete].
+    record Permissions(BooleanSupplier mayWrite, BooleanSupplier mayDelete) {}
+
+    /// The parts of a backup that are collected from other nodes.
+    private record Parts(List<GroupOffsets> groups, SchemaRecords schemas) {
+
+        static final Parts NONE = new Parts(List.of(), SchemaRecords.NONE);
+    }
+
+    private final StoredBackups stored;
+    private final ClusterClient cluster;
+    private final SchemaLog schemaLog;
+    private final Permissions permissions;
+    private final TieringConfig config;
+    private final int nodeId;
+
+    /// The last backup that this node has written, and its parts.
+    private @Nullable BackupKey lastKey;
+    private Parts lastParts = Parts.NONE;
+
+    private boolean hasStaleParts;
+
+    BackupWriter(
+            StoredBackups stored,
+            ClusterClient cluster,
+            SchemaLog schemaLog,
+            Permissions permissions,
+            TieringConfig config,
+            int nodeId) {
+        this.stored = stored;
+        this.cluster = cluster;
+        this.schemaLog = schemaLog;
+        this.permissions = permissions;
+        this.config = config;
+        this.nodeId = nodeId;
+    }
+
+    /// Takes a backup.
+    ///
+    /// @return what the clock of the store may be advanced to
+    Promise<StoreResult<StoreClock>> backUp(long wallMs) {
+        return StoreResult.then(stored.list(), all -> {
+            var candidates = BackupKey.candidates(all, cluster.image().clusterId());
+            var now = BackupKey.of(cluster.image(), wallMs, nodeId);
+            // This node is behind, or a recovery of the quorum has set the clock back. Its backup would not count.
+            if (!candidates.isEmpty()
+                    && candidates.getFirst().clusterId().equals(now.clusterId())
+                    && candidates.getFirst().hasNewerImageThan(now))
+                return Promise.completed(
+                        StoreResult.of(new StoreClock(candidates.getFirst().clockMs() + 1, 0, 0)));
+            return StoreResult.then(
+                    previousParts(candidates),
+                    previous -> collect(previous).flatMap(parts -> write(parts, wallMs, all)));
+        });
+    }
+
+    private Promise<StoreResult<Parts>> previousParts(List<BackupKey> candidates) {
+        // a listing may lack the newest object
+        boolean isLastNewest = lastKey != null
+                && (candidates.isEmpty() || candidates.getFirst().compareTo(lastKey) <= 0);
+        if (isLastNewest) return Promise.completed(StoreResult.of(lastParts));
+        return stored.readNewest(candidates)
+                .map(result -> result.map(search -> {
+                    for (var damaged : search.damaged()) LOG.warn("a backup is damaged: {}", damaged);
+                    var backup = search.backup();
+                    if (backup == null) return lastParts;
+                    boolean isOwn =
+                            backup.image().clusterId().equals(cluster.image().clusterId());
+                    return new Parts(isOwn ? backup.groups() : backup.restoredGroups(), backup.schemas());
+                }));
+    }
+
+    private Promise<Parts> collect(Parts previous) {
+        var schemas = schemaLog.read(previous.schemas());
+        return GroupCollection.collect(cluster, previous.groups())
+                .flatMap(groups -> schemas.map(read -> {
+                    var stale = new ArrayList<String>();
+                    if (groups.stale() > 0)
+                        stale.add("%d groups, whose coordinators do not respond".formatted(groups.stale()));
+                    if (read instanceof StoreResult.Failed<SchemaRecords>(var failure))
+                        stale.add("the topic _schemas (%s)".formatted(failure.message()));
+                    reportStale(stale);
+                    return new Parts(
+                            groups.groups(),
+                            read instanceof StoreResult.Success<SchemaRecords>(var records)
+                                    ? records
+                                    : previous.schemas());
+                }));
+    }
+
+    private void reportStale(List<String> parts) {
+        if (!parts.isEmpty() && !hasStaleParts)
+            LOG.warn("backups keep the last known state of {}", String.join(", and of ", parts));
+        if (parts.isEmpty() && hasStaleParts)
+            LOG.info("backups have the current state of all groups and schemas again");
+        hasStaleParts = !parts.isEmpty();
+    }
+
+    /// The image is taken last, so that it has the topics of all offsets, and the latest uploads.
+    private Promise<StoreResult<StoreClock>> write(Parts parts, long wallMs, List<BackupKey> existing) {
+        var image = cluster.image();
+        var key = BackupKey.of(image, wallMs, nodeId);
+        // under the same key, a failure would damage or delete a good backup
+        if (key.equals(lastKey) || existing.contains(key)) return Promise.completed(StoreResult.of(StoreClock.NONE));
+        var backup = new Backup(image, wallMs, config.tick().toMillis(), parts.groups(), parts.schemas());
+        return stored.write(key, backup, permissions.mayWrite()).flatMap(result -> {
+            boolean isWritten = result instanceof StoreResult.Success<Boolean>;
+            if (isWritten) {
+                lastKey = key;
+                lastParts = parts;
+            }
+            // what is left of a failed backup would pile up while backups fail
+            return delete(isWritten ? obsolete(existing, key) : List.of(key))
+                    .map(_ -> result.map(_ -> new StoreClock(0, key.clockMs(), wallMs)));
+        });
+    }
+
+    /// The backups of other clusters stay for longer: one of them may be taking the store over just now.
+    private List<BackupKey> obsolete(List<BackupKey> existing, BackupKey written) {
+        long othersBeforeMs =
+                written.clockMs() - config.deleteDelay().plus(config.maxLoss()).toMillis();
+        var own = existing.stream()
+                .filter(key -> key.clusterId().equals(written.clusterId()) && key.compareTo(written) < 0)
+                .sorted(Comparator.reverseOrder())
+                .skip(GENERATIONS - 1);
+        var others = existing.stream()
+                .filter(key -> !key.clusterId().equals(written.clusterId()) && key.clockMs() < othersBeforeMs);
+        return Stream.concat(own, others).limit(MAX_DELETIONS).toList();
+    }
+
+    /// What cannot be deleted now is listed again for the next backup.
+    private Promise<List<StoreResult<Boolean>>> delete(List<BackupKey> keys) {
+        return Promise.allOf(
+                permissions.mayDelete().getAsBoolean()
+                        ? keys.stream().map(stored::delete).toList()
+                        : List.of());
+    }
+
+    /// Frees memory, because another node takes the backups now.
+    void forget() {
+        lastKey = null;
+        lastParts = Parts.NONE;
+    }
+}

@@ -1,0 +1,145 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.controller.ControllerCommand;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.StoreClock;
+import io.millrace.model.Promise;
+import io.millrace.net.Loop;
+import io.millrace.replica.Shards;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.access.TieringConfig;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The part of a node in the backups of its cluster. The active node with the lowest id advances the [StoreClock]
+/// and takes backups; in a read-only cluster it follows those of the store's owner instead. If two nodes take
+/// themselves for it, no harm is done. Belongs to the first event loop.
+///
+/// Invariant: [StoreClock#backupMs] is the time in an image whose backup is complete in the store. Deletions rely
+/// on that.
+public final class Backups {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+
+    private final StoreAccess access;
+    private final ClusterClient cluster;
+    private final SchemaLog schemaLog;
+    private final BackupWriter writer;
+    private final BackupFollower follower;
+    private final BackupSchedule schedule;
+    private boolean isFailing;
+
+    /// Of the newest backup; without one, the start of this node. Read by the thread that collects metrics.
+    private volatile long backupWallMs;
+
+    /// @param access of the first loop
+    public Backups(StoreAccess access, Shards shards) {
+        var context = access.context();
+        var stored = new StoredBackups(access.store(), access.loop(), access::onFileThread);
+        var permissions = new BackupWriter.Permissions(access.check()::mayWrite, access.check()::mayDelete);
+        this.access = access;
+        this.cluster = new NodeClient(access, shards);
+        this.schemaLog = new SchemaLog(cluster, access::onFileThread);
+        this.writer = new BackupWriter(stored, cluster, schemaLog, permissions, access.config(), context.nodeId());
+        this.follower = new BackupFollower(stored, cluster, schemaLog, access::onFileThread, this::send);
+        this.schedule =
+                new BackupSchedule(access::nowNs, access::after, access.config().tick(), this::run);
+        this.backupWallMs = context.clock().wallMs();
+        context.metrics()
+                .gauge(
+                        "millrace_object_store_backup_age_seconds",
+                        "The age of the newest backup; without one, the time since this node started",
+                        () -> Math.max(0, context.clock().wallMs() - backupWallMs) / 1000);
+    }
+
+    /// Called after the loop has applied a new image.
+    public void onMetadataUpdate(ClusterImage before) {
+        var logs = access.image().remoteLogs();
+        if (logs.clock().backupWallMs() != 0) backupWallMs = logs.clock().backupWallMs();
+        if (!isResponsible(access.image())) writer.forget();
+        else if (!isResponsible(before)) tick();
+        else if (!access.config().isReadOnly()
+                && !logs.changedSince(before.remoteLogs()).isEmpty()) schedule.onUpload();
+    }
+
+    /// Called on each node at each [TieringConfig#tick].
+    public void tick() {
+        if (!isResponsible(access.image())) return;
+        if (!access.config().isReadOnly())
+            advance(new StoreClock(Math.max(1, access.time().nowMs()), 0, 0));
+        schedule.onTick();
+    }
+
+    /// A backup during a restore would lack the offsets and schemas that are not back yet.
+    private boolean isResponsible(ClusterImage image) {
+        if (!image.level().includes(ClusterLevel.OBJECT_STORAGE)
+                || image.remoteLogs().isRestoring()) return false;
+        return image.nodes().stream()
+                        .filter(Node::isActive)
+                        .mapToInt(Node::id)
+                        .min()
+                        .orElse(-1)
+                == access.context().nodeId();
+    }
+
+    private Promise<Boolean> run() {
+        boolean isReadOnly = access.config().isReadOnly();
+        if (!isResponsible(access.image()) || !(isReadOnly || access.check().mayWrite()))
+            return Promise.completed(false);
+        var round = isReadOnly
+                ? follower.follow()
+                : writer.backUp(access.context().clock().wallMs());
+        return round.map(result -> {
+            var work = isReadOnly ? "following the backups" : "taking backups";
+            switch (result) {
+                case StoreResult.Success<StoreClock>(var clock) -> {
+                    if (isFailing) LOG.info("{} works again", work);
+                    advance(clock);
+                }
+                case StoreResult.Failed<StoreClock>(var failure) -> {
+                    if (!isFailing) LOG.warn("{} fails: {}", work, failure.message());
+                }
+            }
+            isFailing = result instanceof StoreResult.Failed<StoreClock>;
+            return !isFailing;
+        });
+    }
+
+    /// A command that fails is made up for by the next tick.
+    private void advance(StoreClock clock) {
+        if (clock.equals(StoreClock.NONE)) return;
+        send(new StoreCommand.AdvanceStoreClock(clock)).thenAccept(response -> {
+            if (response instanceof ControllerResponse.Refused)
+                LOG.debug("the clock of the store was not advanced: {}", response);
+        });
+    }
+
+    private Promise<ControllerResponse> send(ControllerCommand command) {
+        return access.context().peers().sendCommand(command, access.loop());
+    }
+
+    /// Gives groups their offsets during a restore. Can be repeated.
+    ///
+    /// @return the groups that lack offsets afterwards, each with its first error
+    public Promise<Map<String, Errors>> restoreGroups(List<GroupOffsets> groups) {
+        return GroupRestore.write(cluster, groups);
+    }
+
+    /// Writes the records of `_schemas` during a restore. Can be repeated.
+    public Promise<StoreResult<Boolean>> restoreSchemas(SchemaRecords schemas) {
+        return schemaLog.write(schemas);
+    }
+
+    /// The loop on which the methods must be called.
+    public Loop loop() {
+        return access.loop();
+    }
+}

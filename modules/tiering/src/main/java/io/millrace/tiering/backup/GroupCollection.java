@@ -1,0 +1,201 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Collects the offsets of all groups from their coordinators, for one backup.
+///
+/// Invariant: a group loses offsets of the previous backup only if its coordinator says that it has them no more.
+/// A listing does not show which coordinators are missing in it, so it is not relied on for known groups.
+final class GroupCollection {
+
+    private static final int GROUPS_PER_REQUEST = 100;
+
+    /// With the types of groups.
+    private static final int LIST_GROUPS_VERSION = 5;
+
+    /// With the ids of topics.
+    private static final int OFFSET_FETCH_VERSION = 10;
+
+    /// @param groups see [Backup#groups]
+    /// @param stale  how many of them have the offsets of the previous backup
+    record Result(List<GroupOffsets> groups, int stale) {}
+
+    private record Destination(int node, boolean isShareGroup) {}
+
+    private final ClusterClient cluster;
+    private final Map<String, GroupOffsets> groups = new TreeMap<>();
+    private final Set<String> answered = new HashSet<>();
+
+    private GroupCollection(ClusterClient cluster, List<GroupOffsets> previous) {
+        this.cluster = cluster;
+        for (var group : previous) groups.put(group.group(), group);
+    }
+
+    /// @param previous the groups of the previous backup
+    static Promise<Result> collect(ClusterClient cluster, List<GroupOffsets> previous) {
+        var collection = new GroupCollection(cluster, previous);
+        return collection.listGroups().flatMap(_ -> collection.fetchOffsets()).map(_ -> collection.result());
+    }
+
+    private Result result() {
+        var found = groups.values().stream()
+                .filter(group -> !group.offsets().isEmpty())
+                .toList();
+        return new Result(found, (int) found.stream()
+                .filter(group -> !answered.contains(group.group()))
+                .count());
+    }
+
+    private Promise<List<Boolean>> listGroups() {
+        var partitions = cluster.image()
+                .topic(TopicNameRules.CONSUMER_OFFSETS)
+                .map(Topic::partitions)
+                .orElse(List.of());
+        return Promise.allOf(partitions.stream()
+                .filter(PartitionState::hasLeader)
+                .map(PartitionState::leader)
+                .distinct()
+                .map(this::listGroups)
+                .toList());
+    }
+
+    private Promise<Boolean> listGroups(int node) {
+        return cluster.send(
+                        node,
+                        ApiKeys.LIST_GROUPS,
+                        LIST_GROUPS_VERSION,
+                        new ListGroupsRequestData(),
+                        ListGroupsResponseData.class)
+                .map(response -> {
+                    for (var listed :
+                            response.map(ListGroupsResponseData::groups).orElse(List.of())) {
+                        boolean isShareGroup = listed.groupType().equalsIgnoreCase("share");
+                        var known = groups.get(listed.groupId());
+                        if (known == null || known.isShareGroup() != isShareGroup)
+                            groups.put(listed.groupId(), new GroupOffsets(listed.groupId(), isShareGroup, List.of()));
+                    }
+                    return response.isPresent();
+                });
+    }
+
+    private Promise<List<Boolean>> fetchOffsets() {
+        var byDestination = new LinkedHashMap<Destination, List<String>>();
+        for (var group : groups.values())
+            cluster.coordinatorOf(group.group())
+                    .ifPresent(node -> byDestination
+                            .computeIfAbsent(new Destination(node, group.isShareGroup()), _ -> new ArrayList<>())
+                            .add(group.group()));
+        return Promise.allOf(byDestination.entrySet().stream()
+                .map(entry -> fetchOffsets(entry.getKey(), entry.getValue()))
+                .toList());
+    }
+
+    /// One request after the other, until the node does not respond.
+    private Promise<Boolean> fetchOffsets(Destination destination, List<String> names) {
+        var done = Promise.completed(true);
+        for (int first = 0; first < names.size(); first += GROUPS_PER_REQUEST) {
+            var some = names.subList(first, Math.min(names.size(), first + GROUPS_PER_REQUEST));
+            done = done.flatMap(hasResponded -> {
+                if (!hasResponded) return Promise.completed(false);
+                return destination.isShareGroup()
+                        ? fetchStartOffsets(destination.node(), some)
+                        : fetchCommittedOffsets(destination.node(), some);
+            });
+        }
+        return done;
+    }
+
+    private Promise<Boolean> fetchCommittedOffsets(int node, List<String> names) {
+        var request = new OffsetFetchRequestData();
+        for (var name : names)
+            request.groups().add(new OffsetFetchRequestGroup().setGroupId(name).setTopics(null));
+        return cluster.send(node, ApiKeys.OFFSET_FETCH, OFFSET_FETCH_VERSION, request, OffsetFetchResponseData.class)
+                .map(response -> {
+                    response.ifPresent(data -> data.groups().forEach(this::onCommittedOffsets));
+                    return response.isPresent();
+                });
+    }
+
+    private void onCommittedOffsets(OffsetFetchResponseGroup group) {
+        if (!isAnswer(group.errorCode())) return;
+        var offsets = new ArrayList<GroupOffsets.Entry>();
+        for (var topic : group.topics()) {
+            for (var partition : topic.partitions()) {
+                if (partition.committedOffset() < 0) continue;
+                var id = new PartitionId(topic.topicId(), partition.partitionIndex());
+                offsets.add(new GroupOffsets.Entry(
+                        id, partition.committedOffset(), Objects.requireNonNullElse(partition.metadata(), "")));
+            }
+        }
+        answered.add(group.groupId());
+        groups.put(group.groupId(), new GroupOffsets(group.groupId(), false, offsets));
+    }
+
+    private Promise<Boolean> fetchStartOffsets(int node, List<String> names) {
+        var request = new DescribeShareGroupOffsetsRequestData();
+        for (var name : names)
+            request.groups()
+                    .add(new DescribeShareGroupOffsetsRequestGroup()
+                            .setGroupId(name)
+                            .setTopics(null));
+        return cluster.send(
+                        node,
+                        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                        0,
+                        request,
+                        DescribeShareGroupOffsetsResponseData.class)
+                .map(response -> {
+                    response.ifPresent(data -> data.groups().forEach(this::onStartOffsets));
+                    return response.isPresent();
+                });
+    }
+
+    /// A partition whose state cannot be read now has no start offset in the response.
+    private void onStartOffsets(DescribeShareGroupOffsetsResponseGroup group) {
+        var previous = groups.get(group.groupId());
+        if (previous == null || !isAnswer(group.errorCode())) return;
+        var before = new HashMap<PartitionId, GroupOffsets.Entry>();
+        for (var entry : previous.offsets()) before.put(entry.partition(), entry);
+        var offsets = new ArrayList<GroupOffsets.Entry>();
+        for (var topic : group.topics()) {
+            for (var partition : topic.partitions()) {
+                var id = new PartitionId(topic.topicId(), partition.partitionIndex());
+                var entry = partition.startOffset() >= 0
+                        ? new GroupOffsets.Entry(id, partition.startOffset(), "")
+                        : before.get(id);
+                if (entry != null) offsets.add(entry);
+            }
+        }
+        answered.add(group.groupId());
+        groups.put(group.groupId(), new GroupOffsets(group.groupId(), true, offsets));
+    }
+
+    private static boolean isAnswer(short code) {
+        return code == Errors.NONE.code() || code == Errors.GROUP_ID_NOT_FOUND.code();
+    }
+}

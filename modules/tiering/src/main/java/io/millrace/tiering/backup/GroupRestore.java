@@ -1,0 +1,139 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.Promise;
+import io.millrace.request.ConcurrencyLimiter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Gives the groups of a restored cluster their offsets. No group has members yet, so this can be repeated.
+///
+/// Leader epochs are not restored: an offset that was moved back to the end of its partition is in another epoch.
+final class GroupRestore {
+
+    /// The offsets of a request are in one batch, whose size is limited.
+    private static final int OFFSETS_PER_REQUEST = 200;
+
+    private static final int MAX_REQUESTS_AT_A_TIME = 64;
+
+    /// With the ids of topics.
+    private static final int OFFSET_COMMIT_VERSION = 10;
+
+    private GroupRestore() {}
+
+    /// @return the groups that lack offsets afterwards, each with its first error
+    static Promise<Map<String, Errors>> write(ClusterClient cluster, List<GroupOffsets> groups) {
+        var limiter = new ConcurrencyLimiter(MAX_REQUESTS_AT_A_TIME);
+        var failed = new TreeMap<String, Errors>();
+        var requests = new ArrayList<Promise<Errors>>();
+        for (var group : groups) {
+            var all = group.offsets();
+            for (int first = 0; first < all.size(); first += OFFSETS_PER_REQUEST) {
+                var part = new GroupOffsets(
+                        group.group(),
+                        group.isShareGroup(),
+                        all.subList(first, Math.min(all.size(), first + OFFSETS_PER_REQUEST)));
+                var request = limiter.submit(() -> write(cluster, part), () -> Errors.NOT_COORDINATOR);
+                request.thenAccept(code -> {
+                    if (code != Errors.NONE) failed.putIfAbsent(group.group(), code);
+                });
+                requests.add(request);
+            }
+        }
+        return Promise.allOf(requests).map(_ -> failed);
+    }
+
+    private static Promise<Errors> write(ClusterClient cluster, GroupOffsets group) {
+        var node = cluster.coordinatorOf(group.group());
+        if (node.isEmpty()) return Promise.completed(Errors.COORDINATOR_NOT_AVAILABLE);
+        var code = group.isShareGroup()
+                ? cluster.send(
+                                node.get(),
+                                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                                0,
+                                alteration(cluster.image(), group),
+                                AlterShareGroupOffsetsResponseData.class)
+                        .map(response -> response.map(GroupRestore::errorOf))
+                : cluster.send(
+                                node.get(),
+                                ApiKeys.OFFSET_COMMIT,
+                                OFFSET_COMMIT_VERSION,
+                                commit(group),
+                                OffsetCommitResponseData.class)
+                        .map(response -> response.map(GroupRestore::errorOf));
+        return code.map(found -> found.orElse(Errors.REQUEST_TIMED_OUT));
+    }
+
+    private static OffsetCommitRequestData commit(GroupOffsets group) {
+        var request = new OffsetCommitRequestData().setGroupId(group.group());
+        byTopic(group).forEach((id, offsets) -> {
+            var topic = new OffsetCommitRequestTopic().setTopicId(id);
+            for (var entry : offsets)
+                topic.partitions()
+                        .add(new OffsetCommitRequestPartition()
+                                .setPartitionIndex(entry.partition().index())
+                                .setCommittedOffset(entry.offset())
+                                .setCommittedMetadata(entry.metadata()));
+            request.topics().add(topic);
+        });
+        return request;
+    }
+
+    private static AlterShareGroupOffsetsRequestData alteration(ClusterImage image, GroupOffsets group) {
+        var request = new AlterShareGroupOffsetsRequestData().setGroupId(group.group());
+        byTopic(group).forEach((id, offsets) -> {
+            var topic = new AlterShareGroupOffsetsRequestTopic()
+                    .setTopicName(image.readableTopic(id).orElseThrow().name());
+            for (var entry : offsets)
+                topic.partitions()
+                        .add(new AlterShareGroupOffsetsRequestPartition()
+                                .setPartitionIndex(entry.partition().index())
+                                .setStartOffset(entry.offset()));
+            request.topics().add(topic);
+        });
+        return request;
+    }
+
+    private static Map<Uuid, List<GroupOffsets.Entry>> byTopic(GroupOffsets group) {
+        var topics = new LinkedHashMap<Uuid, List<GroupOffsets.Entry>>();
+        for (var entry : group.offsets())
+            topics.computeIfAbsent(entry.partition().topicId(), _ -> new ArrayList<>())
+                    .add(entry);
+        return topics;
+    }
+
+    private static Errors errorOf(OffsetCommitResponseData response) {
+        return firstError(response.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(partition -> partition.errorCode()));
+    }
+
+    private static Errors errorOf(AlterShareGroupOffsetsResponseData response) {
+        var partitions = response.responses().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .map(partition -> partition.errorCode());
+        return firstError(Stream.concat(Stream.of(response.errorCode()), partitions));
+    }
+
+    private static Errors firstError(Stream<Short> codes) {
+        return codes.map(Errors::forCode)
+                .filter(code -> code != Errors.NONE)
+                .findFirst()
+                .orElse(Errors.NONE);
+    }
+}

@@ -1,0 +1,189 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.client.read.CommittedRecords;
+import io.millrace.disk.FileSlice;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.wire.ZeroCopyRecords;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/// Reads and writes the topic `_schemas`, wherever its leader is. Belongs to one event loop.
+final class SchemaLog {
+
+    /// More than a registry accepts. A larger topic is not read.
+    private static final long MAX_BYTES = 512 << 20;
+
+    private static final int FETCH_BYTES = 1 << 20;
+
+    /// A batch ends before the record with which it would be larger.
+    private static final int BATCH_BYTES = 256 << 10;
+
+    /// With the ids of topics.
+    private static final int FETCH_VERSION = 13;
+
+    private static final int LIST_OFFSETS_VERSION = 6;
+
+    /// The leader may have to read from its disk first.
+    private static final int FETCH_WAIT_MS = 500;
+
+    private final ClusterClient cluster;
+    private final FileThread fileThread;
+
+    SchemaLog(ClusterClient cluster, FileThread fileThread) {
+        this.cluster = cluster;
+        this.fileThread = fileThread;
+    }
+
+    /// All committed records. If the topic has grown since `known`, it is read from its start, because compaction
+    /// may have removed tombstones after that.
+    Promise<StoreResult<SchemaRecords>> read(SchemaRecords known) {
+        var topic = cluster.image().topic(TopicNameRules.SCHEMAS);
+        if (topic.isEmpty()) return Promise.completed(StoreResult.of(SchemaRecords.NONE));
+        var id = topic.get().id();
+        return StoreResult.then(listOffset(id, ListOffsetsRequest.LATEST_TIMESTAMP), end -> {
+            if (id.equals(known.topic()) && end == known.endOffset()) return Promise.completed(StoreResult.of(known));
+            return StoreResult.then(
+                    listOffset(id, ListOffsetsRequest.EARLIEST_TIMESTAMP),
+                    start -> read(id, new OffsetRange(Math.min(start, end), end), new LinkedHashMap<>(), 0));
+        });
+    }
+
+    private Promise<StoreResult<SchemaRecords>> read(
+            Uuid topic, OffsetRange left, Map<ByteBuffer, LogRecord> byKey, long bytes) {
+        if (left.first() == left.end())
+            return Promise.completed(StoreResult.of(new SchemaRecords(topic, left.end(), List.copyOf(byKey.values()))));
+        if (bytes > MAX_BYTES) return unavailable("it has more than %d MiB".formatted(MAX_BYTES >> 20));
+        return StoreResult.then(fetch(topic, left.first()), fetched -> {
+            if (fetched.nextOffset() <= left.first()) return unavailable("its leader does not send all records");
+            long total = bytes;
+            for (var message : fetched.messages()) {
+                var record = message.toLogRecord().copy();
+                var key = record.key();
+                if (key == null || record.offset() >= left.end()) continue;
+                var replaced = byKey.remove(key);
+                byKey.put(key, new LogRecord(-1, record.timestampMs(), key, record.value(), record.headers()));
+                total += record.sizeBytes() - (replaced == null ? 0 : replaced.sizeBytes());
+            }
+            return read(topic, new OffsetRange(Math.min(fetched.nextOffset(), left.end()), left.end()), byKey, total);
+        });
+    }
+
+    /// A new leader refuses this request until it knows all that is committed.
+    private Promise<StoreResult<Long>> listOffset(Uuid topic, long timestamp) {
+        var wanted = new ListOffsetsTopic()
+                .setName(TopicNameRules.SCHEMAS)
+                .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(timestamp)));
+        var request = new ListOffsetsRequestData()
+                .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
+                .setTopics(List.of(wanted));
+        return StoreResult.then(
+                askLeader(topic, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSION, request, ListOffsetsResponseData.class),
+                response -> {
+                    var partition = response.topics().getFirst().partitions().getFirst();
+                    var code = Errors.forCode(partition.errorCode());
+                    return code == Errors.NONE
+                            ? Promise.completed(StoreResult.of(partition.offset()))
+                            : unavailable(code.name());
+                });
+    }
+
+    private Promise<StoreResult<CommittedRecords>> fetch(Uuid topic, long offset) {
+        var wanted = new FetchTopic()
+                .setTopicId(topic)
+                .setPartitions(
+                        List.of(new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(FETCH_BYTES)));
+        var request = new FetchRequestData()
+                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
+                .setMinBytes(1)
+                .setMaxWaitMs(FETCH_WAIT_MS)
+                .setTopics(List.of(wanted));
+        return StoreResult.then(
+                askLeader(topic, ApiKeys.FETCH, FETCH_VERSION, request, FetchResponseData.class), response -> {
+                    if (response.responses().isEmpty())
+                        return unavailable(Errors.forCode(response.errorCode()).name());
+                    var partition = response.responses().getFirst().partitions().getFirst();
+                    var code = Errors.forCode(partition.errorCode());
+                    return code == Errors.NONE ? parse(partition, offset) : unavailable(code.name());
+                });
+    }
+
+    /// The response of this node itself has a part of a file instead of bytes.
+    private Promise<StoreResult<CommittedRecords>> parse(PartitionData partition, long offset) {
+        var file = partition.records() instanceof ZeroCopyRecords(var _, FileSlice slice) ? slice : null;
+        var parsed = fileThread.<CommittedRecords>run(() -> {
+            if (file != null) partition.setRecords(MemoryRecords.readableRecords(file.readFully()));
+            try {
+                return StoreResult.of(CommittedRecords.of(partition, offset, Integer.MAX_VALUE));
+            } catch (KafkaException e) {
+                return StoreResult.failed(StoreFailure.Kind.INVALID, String.valueOf(e.getMessage()));
+            }
+        });
+        if (file != null) parsed.thenAccept(_ -> file.release());
+        return parsed;
+    }
+
+    private <R extends ApiMessage> Promise<StoreResult<R>> askLeader(
+            Uuid topic, ApiKeys api, int version, ApiMessage request, Class<R> type) {
+        var state = cluster.image().partition(new PartitionId(topic, 0)).filter(PartitionState::hasLeader);
+        if (state.isEmpty()) return unavailable("it has no leader");
+        return cluster.send(state.get().leader(), api, version, request, type)
+                .flatMap(response -> response.isPresent()
+                        ? Promise.completed(StoreResult.of(response.get()))
+                        : unavailable("its leader does not respond"));
+    }
+
+    /// Appends what the topic lacks of `wanted`, so it can be repeated after any failure. Does nothing if the
+    /// topic here is another one.
+    Promise<StoreResult<Boolean>> write(SchemaRecords wanted) {
+        if (cluster.image().topic(wanted.topic()).isEmpty()) return Promise.completed(StoreResult.of(true));
+        return StoreResult.then(
+                read(SchemaRecords.NONE),
+                present -> append(new PartitionId(wanted.topic(), 0), wanted.missingIn(present)));
+    }
+
+    private Promise<StoreResult<Boolean>> append(PartitionId partition, List<LogRecord> records) {
+        if (records.isEmpty()) return Promise.completed(StoreResult.of(true));
+        var batch = new BatchBuilder();
+        int count = 0;
+        for (long bytes = 0; count < records.size(); count++) {
+            bytes += BatchBuilder.maxSizeOf(records.get(count));
+            if (bytes > BATCH_BYTES && count > 0) break;
+            batch.add(records.get(count));
+        }
+        var rest = records.subList(count, records.size());
+        return cluster.append(partition, batch.build())
+                .flatMap(code -> code == Errors.NONE ? append(partition, rest) : unavailable(code.name()));
+    }
+
+    private static <T> Promise<StoreResult<T>> unavailable(String reason) {
+        return Promise.completed(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, reason));
+    }
+}

@@ -1,0 +1,145 @@
+package io.millrace.tiering.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.model.Promise;
+import io.millrace.store.ObjectBody;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.backup.BackupCodec.Decoded;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The backups in an object store, and the object that names its owner. Belongs to one event loop.
+public final class StoredBackups {
+
+    /// Further objects below `backups/` are not listed; a cluster keeps only a few.
+    private static final int MAX_KEYS = 10_000;
+
+    private static final int MAX_OWNER_BYTES = 1_024;
+
+    /// Who owns the store, and which backups it has.
+    ///
+    /// @param owner      the id of a cluster; empty if there is none
+    /// @param candidates see [BackupKey#candidates]
+    public record Contents(String owner, List<BackupKey> candidates) {}
+
+    /// The result of a search for the newest backup that is intact.
+    ///
+    /// @param backup  null if there is none, or only a newer release can read it
+    /// @param damaged the newer backups that were skipped, each with the reason
+    public record Search(@Nullable Backup backup, List<String> damaged, boolean needsNewerRelease) {}
+
+    private final ObjectStore store;
+    private final Executor loop;
+    private final FileThread fileThread;
+
+    public StoredBackups(ObjectStore store, Executor loop, FileThread fileThread) {
+        this.store = store;
+        this.loop = loop;
+        this.fileThread = fileThread;
+    }
+
+    public Promise<StoreResult<Contents>> contents() {
+        return StoreResult.then(
+                owner(),
+                owner ->
+                        list().map(listed -> listed.map(all -> new Contents(owner, BackupKey.candidates(all, owner)))));
+    }
+
+    /// The id of the cluster that owns the store; empty if none does.
+    public Promise<StoreResult<String>> owner() {
+        return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop)
+                .map(result -> isMissing(result)
+                        ? StoreResult.of("")
+                        : result.map(
+                                bytes -> UTF_8.decode(bytes).toString().strip().replaceAll("[^\\w-]", "?")));
+    }
+
+    /// Makes a cluster the owner, so that the previous one stops writing and deleting.
+    ///
+    /// @return the owner afterwards: another cluster may have done the same
+    public Promise<StoreResult<String>> setOwner(String clusterId) {
+        var body = ObjectBody.of((clusterId + "\n").getBytes(UTF_8));
+        return StoreResult.then(store.put(ObjectKeys.OWNER, body, loop), _ -> owner());
+    }
+
+    /// The backups of all clusters.
+    Promise<StoreResult<List<BackupKey>>> list() {
+        return list("", new ArrayList<>(), 0);
+    }
+
+    private Promise<StoreResult<List<BackupKey>>> list(String after, List<BackupKey> found, int listed) {
+        return StoreResult.then(store.list(ObjectKeys.BACKUPS, after, loop), page -> {
+            for (var entry : page.entries()) BackupKey.parse(entry.key()).ifPresent(found::add);
+            int total = listed + page.entries().size();
+            return page.hasMore() && total < MAX_KEYS
+                    ? list(page.lastKey(), found, total)
+                    : Promise.completed(StoreResult.of(found));
+        });
+    }
+
+    /// Reads the first of `candidates` that is intact. A failure of the store is no reason to take an older one.
+    public Promise<StoreResult<Search>> readNewest(List<BackupKey> candidates) {
+        return readNewest(candidates, new ArrayList<>());
+    }
+
+    private Promise<StoreResult<Search>> readNewest(List<BackupKey> candidates, List<String> damaged) {
+        if (candidates.isEmpty()) return Promise.completed(StoreResult.of(new Search(null, damaged, false)));
+        var key = candidates.getFirst();
+        // the bytes may have been damaged on their way
+        var read = StoreResult.then(
+                read(key),
+                first -> first instanceof Decoded.Damaged ? read(key) : Promise.completed(StoreResult.of(first)));
+        return StoreResult.then(read, decoded -> switch (decoded) {
+            case Decoded.Valid(var backup) -> Promise.completed(StoreResult.of(new Search(backup, damaged, false)));
+            case Decoded.Newer() -> Promise.completed(StoreResult.of(new Search(null, damaged, true)));
+            case Decoded.Damaged(var reason) -> {
+                damaged.add(key + ": " + reason);
+                yield readNewest(candidates.subList(1, candidates.size()), damaged);
+            }
+        });
+    }
+
+    private Promise<StoreResult<Decoded>> read(BackupKey key) {
+        return store.getAll(key.toString(), BackupCodec.MAX_BYTES, loop)
+                .flatMap(result -> isMissing(result)
+                        ? Promise.completed(StoreResult.<Decoded>of(new Decoded.Damaged("it is gone")))
+                        : StoreResult.then(
+                                Promise.completed(result),
+                                bytes -> fileThread.run(() -> StoreResult.of(BackupCodec.decode(bytes)))));
+    }
+
+    /// Succeeds when the store has returned the bytes that were written.
+    ///
+    /// @param mayWrite asked just before the request
+    Promise<StoreResult<Boolean>> write(BackupKey key, Backup backup, BooleanSupplier mayWrite) {
+        return StoreResult.then(fileThread.run(() -> StoreResult.of(BackupCodec.encode(backup))), bytes -> {
+            if (!mayWrite.getAsBoolean())
+                return Promise.completed(
+                        StoreResult.failed(StoreFailure.Kind.REFUSED, "the store belongs to another cluster"));
+            var readBack = StoreResult.then(
+                    store.put(key.toString(), ObjectBody.of(bytes), loop),
+                    _ -> store.getAll(key.toString(), bytes.length, loop));
+            return readBack.map(result -> result.flatMap(stored -> stored.equals(ByteBuffer.wrap(bytes))
+                    ? StoreResult.of(true)
+                    : StoreResult.failed(
+                            StoreFailure.Kind.INVALID, "the store returns other bytes than were written")));
+        });
+    }
+
+    Promise<StoreResult<Boolean>> delete(BackupKey key) {
+        return store.delete(key.toString(), loop);
+    }
+
+    private static boolean isMissing(StoreResult<?> result) {
+        return result instanceof StoreResult.Failed<?> failed
+                && failed.failure().kind() == StoreFailure.Kind.NOT_FOUND;
+    }
+}
