@@ -45,6 +45,7 @@ public final class Log {
     private final SegmentReplacement segmentReplacement;
     private final CleanableLog cleanableLog;
     private final RepairableLog repairableLog;
+    private final TierableLog tierableLog;
     private final LogTruncation truncation;
     private final LogRetention retention;
     private final LogRoller roller;
@@ -76,6 +77,7 @@ public final class Log {
         this.segmentReplacement = new SegmentReplacement(components);
         this.cleanableLog = new CleanableLog(this, partitionDir, segmentReplacement);
         this.repairableLog = new RepairableLog(this, components, segmentReplacement);
+        this.tierableLog = new TierableLog(this, components, tail);
         this.truncation = new LogTruncation(this, components, logStart, tail, flushScheduler, segmentReplacement);
         this.retention = new LogRetention(this, components, logStart, tail, flushScheduler, segmentReplacement);
         this.roller = new LogRoller(this, components, tail, flushScheduler);
@@ -329,6 +331,11 @@ public final class Log {
     /// The part of the log that compaction uses.
     CleanableLog cleanableLog() {
         return cleanableLog;
+    }
+
+    /// The part of the log that tiered storage uses.
+    public TierableLog tierableLog() {
+        return tierableLog;
     }
 
     /// The part of the log that the scrubber uses.

@@ -21,6 +21,7 @@
 /// - [LogCleaner], [Cleaner], [BackgroundSteps]: running compactions, one at a time
 /// - [Purges]: up to where tombstones and transaction markers may be missing
 /// - [CleanableLog], [RepairableLog], [SegmentReplacement]: putting rewritten segments into the log
+/// - [TierableLog], [SegmentSpan]: what tiered storage needs to copy batches, and to let segments go
 ///
 /// A log is made of the packages `config`, `index`, `segment`, `read`, `producer`, `compaction` and `quarantine`.
 /// The packages `recovery`, `scrub` and `directory` work on logs.

@@ -275,6 +275,7 @@ final class NodeServer implements AutoCloseable {
         resources.push(() -> PartitionTasks.runOnEachLoop(shards, broker.transactions()::close));
         resources.push(() -> PartitionTasks.runOnEachLoop(shards, broker.shares()::close));
         resources.push(() -> PartitionTasks.runOnEachLoop(shards, broker.delays()::close));
+        resources.push(() -> PartitionTasks.runOnEachLoop(shards, broker::closeTiering));
         resources.push(registration::leaveIsr);
         PartitionTasks.awaitMetadata(shards, quorum);
         peerNetwork.registerHandler(PeerApi.DURABLE_OFFSETS, broker.durableOffsetsHandler());

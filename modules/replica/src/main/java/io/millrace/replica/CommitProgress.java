@@ -80,7 +80,7 @@ final class CommitProgress {
 
     /// Completes with NONE once all records before `end` are committed.
     Promise<Errors> whenCommitted(long end, long timeoutMs) {
-        var appended = new Appended(new OffsetRange(end, end), -1, log.startOffset());
+        var appended = new Appended(new OffsetRange(end, end), -1, partition.logStartOffset());
         return whenDurable(appended, (short) -1, timeoutMs)
                 .map(result -> result instanceof Refused refused ? refused.code() : Errors.NONE);
     }

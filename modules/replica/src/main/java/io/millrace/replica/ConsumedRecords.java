@@ -1,6 +1,5 @@
 package io.millrace.replica;
 
-import io.millrace.log.Log;
 import io.millrace.model.retention.GroupPosition;
 import io.millrace.model.retention.HeldRecords;
 import java.io.IOException;
@@ -16,14 +15,12 @@ public final class ConsumedRecords {
     private static final int MAX_SEGMENTS_PER_CALL = 4;
 
     private final Partition partition;
-    private final Log log;
 
     /// Null if no group consumes the topic, or none was found yet.
     private @Nullable GroupPosition slowest;
 
-    ConsumedRecords(Partition partition, Log log) {
+    ConsumedRecords(Partition partition) {
         this.partition = partition;
-        this.log = log;
     }
 
     /// Deletes the records that the slowest group has consumed, up to the first open transaction. Does nothing
@@ -36,7 +33,7 @@ public final class ConsumedRecords {
         if (!partition.isLeader() || !partition.config().consumers().equals(consumers)) return;
         this.slowest = slowest.orElse(null);
         long end = Math.min(slowest.map(GroupPosition::offset).orElse(0L), partition.lastStableOffset());
-        if (end <= log.startOffset()) return;
+        if (end <= partition.logStartOffset()) return;
         try {
             partition.deletions().deleteBefore(end);
         } catch (IOException e) {
@@ -55,7 +52,7 @@ public final class ConsumedRecords {
     public Optional<HeldRecords> held() {
         if (!partition.isLeader() || partition.config().consumers().isEmpty()) return Optional.empty();
         var group = slowest;
-        long count = partition.highWatermark() - log.startOffset();
+        long count = partition.highWatermark() - partition.logStartOffset();
         return group == null || count <= 0 ? Optional.empty() : Optional.of(new HeldRecords(group.group(), count));
     }
 }

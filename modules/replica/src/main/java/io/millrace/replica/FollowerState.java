@@ -50,6 +50,10 @@ final class FollowerState {
         /// leader's compacted log.
         record StartAnew() implements Action {}
 
+        /// The log of a leader must be cleared and restarted at `start`, where the records in the object store
+        /// end.
+        record SkipTo(long start) implements Action {}
+
         /// Try again later; `reason` is a clause for the log.
         record Backoff(String reason) implements Action {}
     }

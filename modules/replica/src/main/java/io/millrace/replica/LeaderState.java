@@ -111,6 +111,14 @@ final class LeaderState {
         return lowest;
     }
 
+    /// The highest log start offset in the maximal ISR, as far as it is known.
+    long highestLogStart(long localLogStart) {
+        long highest = localLogStart;
+        for (var follower : followers)
+            if (follower.isRequiredForCommit()) highest = Math.max(highest, follower.logStart());
+        return highest;
+    }
+
     /// The progress of a follower; null when the node is not a replica.
     private @Nullable ReplicaProgress progressOf(int node) {
         for (var follower : followers) if (follower.node() == node) return follower;

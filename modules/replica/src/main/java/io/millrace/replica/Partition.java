@@ -50,6 +50,7 @@ public final class Partition {
     private final FetchWaiters fetchWaiters;
     private final RecordDeletions deletions;
     private final OffsetSearch offsetSearch;
+    private final PartitionTiers tiers;
     private final PartitionAppender appender;
     private TopicConfig config;
     private boolean isOffline;
@@ -70,6 +71,7 @@ public final class Partition {
         this.role = new ReplicaRole(this, log, leadership, replication);
         this.config = config;
         this.metrics = new PartitionMetrics(topicMetrics, log.sizeBytes());
+        this.tiers = new PartitionTiers(this, log, replication);
         this.maintenance = new PartitionMaintenance(this, log, replication);
         this.partitionReader = new PartitionReader(this, log, new CorruptionDetector(this, log, replication));
         this.commitProgress = new CommitProgress(this, log, role, replication);
@@ -77,7 +79,7 @@ public final class Partition {
         this.deletions = new RecordDeletions(this, log, replication);
         this.offsetSearch = new OffsetSearch(this, log);
         this.appender = new PartitionAppender(this, log, replication);
-        log.configure(config.log());
+        log.configure(tiers.localConfig());
         log.setDurableListener(this::onLogDurable);
         commitProgress.checkpoint();
     }
@@ -157,7 +159,7 @@ public final class Partition {
     }
 
     /// Whether records that were on the disk are corrupt or missing.
-    boolean hasCorruptRecords() {
+    public boolean hasCorruptRecords() {
         return log.hasQuarantinedRecords();
     }
 
@@ -183,6 +185,11 @@ public final class Partition {
     /// DeleteRecords on this partition.
     public RecordDeletions deletions() {
         return deletions;
+    }
+
+    /// Which records are in the object store, and which in the local log.
+    public PartitionTiers tiers() {
+        return tiers;
     }
 
     /// Finds offsets by time and by leader epoch.
@@ -261,7 +268,7 @@ public final class Partition {
 
     void configure(TopicConfig config) {
         this.config = config;
-        log.configure(config.log());
+        log.configure(tiers.localConfig());
     }
 
     TopicConfig config() {
@@ -404,8 +411,9 @@ public final class Partition {
         return commitProgress.lastStableOffset();
     }
 
+    /// The first offset that is not deleted, in either tier.
     public long logStartOffset() {
-        return log.startOffset();
+        return tiers.startOffset();
     }
 
     public long logEndOffset() {

@@ -227,7 +227,9 @@ final class PartitionAppender implements PartitionExtension.Host {
         return partition
                 .commitProgress()
                 .whenDurable(
-                        new Appended(offsets.get(), timeMs, log.startOffset()), options.acks(), options.timeoutMs());
+                        new Appended(offsets.get(), timeMs, partition.logStartOffset()),
+                        options.acks(),
+                        options.timeoutMs());
     }
 
     /// False if the partition went offline.
@@ -245,7 +247,7 @@ final class PartitionAppender implements PartitionExtension.Host {
         return partition
                 .commitProgress()
                 .whenDurable(
-                        new Appended(original.offsets(), timeMs, log.startOffset(), originalTimeMs),
+                        new Appended(original.offsets(), timeMs, partition.logStartOffset(), originalTimeMs),
                         options.acks(),
                         options.timeoutMs());
     }

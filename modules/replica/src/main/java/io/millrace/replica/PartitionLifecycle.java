@@ -15,6 +15,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.net.Loop;
 import io.millrace.replica.LocalPartitions.LocalTopic;
 import io.millrace.replica.Shard.LookupResult;
+import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -193,7 +194,7 @@ final class PartitionLifecycle {
         directoryMoves.onOpened(partition);
         partition.role().startEpoch();
         if (!partition.leadership().isLocalReplica()) stopReplica(slot);
-        else slot.completeWaiters(new LookupResult.Local(partition));
+        else if (slot.partition == partition) slot.completeWaiters(new LookupResult.Local(partition));
     }
 
     /// Stops a partition of which this node is not a replica any more; [MovedReplicaDeletion] deletes its files.
@@ -206,7 +207,7 @@ final class PartitionLifecycle {
         context.logDirectories().runBlocking(partition.log(), Log::close, loop, _ -> onLogClosed(slot));
     }
 
-    /// Truncates or restarts the log of a follower on a file thread. Meanwhile the partition is not open;
+    /// Truncates or restarts the log of a replica on a file thread. Meanwhile the partition is not open;
     /// afterwards it is another [Partition].
     private void truncateOrRestart(Partition partition, FollowerState.Action action) {
         var slot = slotOf(partition);
@@ -216,6 +217,7 @@ final class PartitionLifecycle {
             case FollowerState.Action.Restart(long start, var producers) ->
                 log -> log.truncateFullyAndStartAt(start, producers);
             case FollowerState.Action.StartAnew _ -> Log::startAnew;
+            case FollowerState.Action.SkipTo(long start) -> log -> skipTo(log, start);
             case FollowerState.Action.Continue _, FollowerState.Action.Backoff _ -> _ -> {};
         };
         slot.partition = null;
@@ -234,6 +236,11 @@ final class PartitionLifecycle {
                 }
             }
         });
+    }
+
+    private static void skipTo(Log log, long start) throws IOException {
+        if (log.endOffset() > start) log.startAnew();
+        log.truncateFullyAndStartAt(start, null);
     }
 
     /// Opens a partition again that went offline for a reason that passes, such as a full disk. Recovery

@@ -36,8 +36,10 @@ final class PartitionMaintenance {
     ///
     /// @return whether there may be more to delete
     boolean applyRetention() {
+        partition.tiers().applyRetention();
+        boolean decidesLocally = partition.isLeader() && !partition.tiers().isTiered();
         return deleteSegment(
-                () -> log.applyRetention(partition.isLeader() ? partition.highWatermark() : log.startOffset()) > 0);
+                () -> log.applyRetention(decidesLocally ? partition.highWatermark() : log.startOffset()) > 0);
     }
 
     /// Deletes at most one segment, and only if all its records are deleted already; see [Log#deleteBeforeStart].
@@ -73,8 +75,11 @@ final class PartitionMaintenance {
         return !partition.isOffline() && log.flushIfIdle();
     }
 
+    /// A tiered partition is compacted in the store: here, tombstones would go while their values stay there.
     boolean isCompacted() {
-        return partition.config().isCompacted() && !partition.isOffline();
+        return partition.config().isCompacted()
+                && !partition.isOffline()
+                && !partition.tiers().isTiered();
     }
 
     /// How much of the log needs compaction, up to the last stable offset.

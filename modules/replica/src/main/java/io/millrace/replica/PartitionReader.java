@@ -7,6 +7,7 @@ import io.millrace.log.index.AbortedTransaction;
 import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogReadResult;
 import io.millrace.log.read.LogSlice;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PurgePoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,27 +52,56 @@ public final class PartitionReader {
         if (error != Errors.NONE) return new ReadResult.Refused(error, -1, -1);
         if (reader instanceof ReadContext.Follower follower) {
             partition.maintenance().onCopying(follower.node(), offset);
-            long first = log.firstStoredOffset();
+            long first = partition.tiers().firstOffsetToCopy(offset, follower.lastEpoch() < 0);
             var divergence = offset < first ? null : findDivergence(follower.lastEpoch(), offset);
             if (divergence != null) return divergence;
             if (offset < first || offset > log.endOffset()) {
                 return new ReadResult.Refused(Errors.OFFSET_OUT_OF_RANGE, log.endOffset(), first);
             }
         } else {
-            var truncation = reader instanceof ReadContext.Consumer consumer && offset >= log.startOffset()
+            if (offset < partition.tiers().localStartOffset())
+                return readRemote(reader, offset, maxBytes, atLeastOneBatch);
+            var truncation = reader instanceof ReadContext.Consumer consumer
                     ? findTruncation(consumer.lastEpoch(), offset)
                     : null;
             if (truncation != null) return truncation;
-            if (offset < log.startOffset() || offset > log.endOffset()) return outOfRange(offset);
+            if (offset > log.endOffset()) return outOfRange(offset);
         }
         return readWithin(reader, offset, maxBytes, atLeastOneBatch);
+    }
+
+    /// Only leaders read the store. The image of a follower may not have the latest upload or deletion yet.
+    private ReadResult readRemote(ReadContext reader, long offset, int maxBytes, boolean atLeastOneBatch) {
+        var tiers = partition.tiers();
+        boolean isForLeader = !partition.isLeader() && !partition.servesWithoutQuorum();
+        if (isForLeader && tiers.isTiered() && offset >= tiers.remote().startOffset())
+            return new ReadResult.Refused(Errors.NOT_LEADER_OR_FOLLOWER, -1, -1);
+        if (offset < partition.logStartOffset()) return outOfRange(offset);
+        var store = tiers.remoteReader();
+        if (store == null) return RETRY_ELSEWHERE;
+        long highWatermark = reportedHighWatermark(reader, offset);
+        long end = visibleEnd(reader);
+        if (offset >= end) return records(reader, null, highWatermark);
+        var request = new RemoteReader.Request(
+                new OffsetRange(offset, end), maxBytes, atLeastOneBatch, isReadCommitted(reader));
+        return switch (store.read(partition, request)) {
+            case RemoteReader.Result.Batches(var slice) -> records(reader, slice, highWatermark);
+            case RemoteReader.Result.Missing(var download) -> download;
+            case RemoteReader.Result.Lost() -> refusedOffset(Errors.CORRUPT_MESSAGE);
+            case RemoteReader.Result.End() ->
+                readWithin(reader, Math.min(tiers.localStartOffset(), log.endOffset()), maxBytes, atLeastOneBatch);
+        };
+    }
+
+    void onCorruptBatch(long offset, IOException cause) {
+        corruptionDetector.onReadFailure(offset, cause);
     }
 
     /// Whether the result of a consumer's read at `offset` is certain. If not, it holds only if this node
     /// [is still the leader][Partition#isStillLeader]: the consumer may have read records of a new leader that this
     /// node does not know of yet.
     public boolean isCertain(ReadResult.Done result, long offset) {
-        if (!partition.isLeader() || offset < log.startOffset()) return true;
+        if (!partition.isLeader() || offset < partition.logStartOffset()) return true;
         return switch (result) {
             case ReadResult.Records _ -> true;
             case ReadResult.Refused refused -> refused.code() != Errors.OFFSET_OUT_OF_RANGE;
@@ -110,7 +140,7 @@ public final class PartitionReader {
                 null,
                 partition.highWatermark(),
                 partition.lastStableOffset(),
-                log.startOffset(),
+                startOffset(reader),
                 isReadCommitted(reader) ? List.of() : null,
                 purgePoint());
     }
@@ -149,16 +179,16 @@ public final class PartitionReader {
         if (end.epoch() == lastEpoch && end.endOffset() >= offset) return null;
         if (!partition.hasAllCommittedRecords()) return refusedOffset(Errors.OFFSET_NOT_AVAILABLE);
         if (end.equals(EpochEnd.UNKNOWN)) return refusedOffset(Errors.OFFSET_OUT_OF_RANGE);
-        return new ReadResult.Diverged(end, partition.highWatermark(), log.startOffset());
+        return new ReadResult.Diverged(end, partition.highWatermark(), partition.logStartOffset());
     }
 
     private ReadResult readWithin(ReadContext reader, long offset, int maxBytes, boolean atLeastOneBatch) {
         long highWatermark = reportedHighWatermark(reader, offset);
         if (log.isQuarantined(offset)) {
-            if (offset < log.startOffset()) return outOfRange(offset);
+            if (offset < log.startOffset()) return deletedLocally();
             return corruptionDetector.mayBeRestored()
                     ? RETRY_ELSEWHERE
-                    : new ReadResult.Refused(Errors.CORRUPT_MESSAGE, highWatermark, log.startOffset());
+                    : new ReadResult.Refused(Errors.CORRUPT_MESSAGE, highWatermark, startOffset(reader));
         }
         long end = visibleEnd(reader);
         try {
@@ -188,7 +218,13 @@ public final class PartitionReader {
                 highWatermark == UNKNOWN_HIGH_WATERMARK ? UNKNOWN_HIGH_WATERMARK : partition.lastStableOffset();
         List<AbortedTransaction> aborted = null;
         if (isReadCommitted(reader)) aborted = slice == null ? List.of() : slice.abortedTransactions();
-        return new ReadResult.Records(slice, highWatermark, lastStableOffset, log.startOffset(), aborted, purgePoint());
+        return new ReadResult.Records(
+                slice, highWatermark, lastStableOffset, startOffset(reader), aborted, purgePoint());
+    }
+
+    /// Followers delete what this log has deleted. For other readers the partition begins in the store.
+    private long startOffset(ReadContext reader) {
+        return reader instanceof ReadContext.Follower ? log.startOffset() : partition.logStartOffset();
     }
 
     private static boolean isReadCommitted(ReadContext reader) {
@@ -217,7 +253,12 @@ public final class PartitionReader {
     }
 
     private ReadResult.Refused refusedOffset(Errors code) {
-        return new ReadResult.Refused(code, partition.highWatermark(), log.startOffset());
+        return new ReadResult.Refused(code, partition.highWatermark(), partition.logStartOffset());
+    }
+
+    /// For followers, which may read before the local start offset.
+    private ReadResult.Refused deletedLocally() {
+        return new ReadResult.Refused(Errors.OFFSET_OUT_OF_RANGE, partition.highWatermark(), log.startOffset());
     }
 
     /// The high watermark for the response, or [#UNKNOWN_HIGH_WATERMARK]. A leader that may have been replaced
@@ -242,6 +283,6 @@ public final class PartitionReader {
             corruptionDetector.onReadFailure(offset, cause);
         }
         boolean isDeleted = log.isUsable() && offset < log.startOffset();
-        return isDeleted ? outOfRange(offset) : RETRY_ELSEWHERE;
+        return isDeleted ? deletedLocally() : RETRY_ELSEWHERE;
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.log.EpochEnd;
 import io.millrace.log.index.AbortedTransaction;
 import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogSlice;
+import io.millrace.model.Promise;
 import io.millrace.model.PurgePoint;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -89,7 +90,34 @@ public sealed interface ReadResult {
     /// @param commonEnd the largest epoch that both logs may have, and its end offset in this log
     record Diverged(EpochEnd commonEnd, long highWatermark, long logStartOffset) implements Done {}
 
-    /// The records are not in memory: run `lookup` on a file thread, pass it to [PartitionReader#completeLookup], and
-    /// read again.
-    record Cold(ColdLookup lookup) implements ReadResult {}
+    /// The records have to be loaded before the same read can return them, from the disk or from the object store.
+    /// Readers need not know which: they pass it to `ColdReads`, or release it.
+    sealed interface Load extends ReadResult {
+
+        /// How many bytes the read will probably return.
+        int expectedBytes();
+
+        /// The reader does not wait for the records.
+        default void release() {}
+    }
+
+    /// The records are on the disk: run `lookup` on a file thread, and pass it to
+    /// [PartitionReader#completeLookup].
+    record Cold(ColdLookup lookup) implements Load {
+
+        @Override
+        public int expectedBytes() {
+            return lookup.expectedBytes();
+        }
+
+        @Override
+        public void release() {
+            lookup.release();
+        }
+    }
+
+    /// The records are being downloaded, whether a reader waits for them or not.
+    ///
+    /// @param outcome completes soon, even if the download does not
+    record Download(Promise<LoadOutcome> outcome, int expectedBytes) implements Load {}
 }

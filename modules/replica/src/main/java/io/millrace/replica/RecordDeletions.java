@@ -24,7 +24,7 @@ public final class RecordDeletions {
         this.partition = partition;
         this.log = log;
         this.replication = replication;
-        this.consumed = new ConsumedRecords(partition, log);
+        this.consumed = new ConsumedRecords(partition);
     }
 
     /// Deletion by `retention.consumers`.
@@ -47,10 +47,10 @@ public final class RecordDeletions {
     public Optional<Long> deleteBefore(long offset) throws IOException {
         long target = offset == -1 ? partition.highWatermark() : offset;
         if (target < 0 || target > partition.highWatermark()) return Optional.empty();
-        if (target > log.startOffset()) log.advanceStartOffset(target);
+        partition.tiers().advanceStart(target);
         partition.publishSize();
         partition.fetchWaiters().notifyFollowers();
-        return Optional.of(log.startOffset());
+        return Optional.of(Math.max(target, partition.logStartOffset()));
     }
 
     /// A follower reports the start offset of its log.
@@ -93,7 +93,8 @@ public final class RecordDeletions {
 
     private void updateWaiters() {
         var leader = partition.role().leaderState();
-        if (leader != null) waiters.advanceTo(leader.lowestLogStart(log.checkpointedStartOffset()));
+        if (leader == null) return;
+        waiters.advanceTo(Math.min(leader.lowestLogStart(log.checkpointedStartOffset()), partition.logStartOffset()));
     }
 
     /// Completes all waiting requests: it is unknown whether the records are deleted.

@@ -145,7 +145,7 @@ final class ReplicaFetchers {
         private void onFetched(FollowerState follower, Action action, int bytes) {
             switch (action) {
                 case Action.Continue _ -> {}
-                case Action.Truncate _, Action.Restart _, Action.StartAnew _ ->
+                case Action.Truncate _, Action.Restart _, Action.StartAnew _, Action.SkipTo _ ->
                     truncator.accept(follower.partition(), action);
                 case Action.Backoff(var reason) -> {
                     LOG.debug("{} waits: {}", follower, reason);

@@ -69,6 +69,10 @@ final class ReplicaRole {
     void startEpoch() {
         stop();
         if (partition.isOffline()) return;
+        if (leadership.isLocalLeader() && partition.tiers().differsFromStore()) {
+            partition.tiers().restartAtRemoteEnd();
+            return;
+        }
         if (leadership.isLocalLeader()) {
             log.epochs().assign(leadership.epoch(), log.endOffset());
             log.purges().lowerTo(log.endOffset()); // higher only after the unclean election of an incomplete copy

@@ -179,6 +179,7 @@ public final class Shard {
     /// and is not in this one is deleted. Logs on disk that were never in an image are not touched.
     public void applyImage(ClusterImage newImage) {
         var delta = newImage.deltaSince(image);
+        var changedRemoteLogs = newImage.remoteLogs().changedSince(image.remoteLogs());
         image = newImage;
         delta.deleted().forEach(topic -> lifecycle.deleteTopic(topic.id()));
         delta.created()
@@ -187,7 +188,13 @@ public final class Shard {
         delta.changed()
                 .forEach(changed -> updatePartitions(
                         changed.now(), changed.partitions().stream().mapToInt(Integer::intValue)));
-        applyConfigs(delta.configs());
+        if (delta.levelChanged()) image.topics().forEach(this::configure);
+        else applyConfigs(delta.configs());
+        for (var id : changedRemoteLogs) {
+            var partition = partitionIfOpen(id.topicId(), id.index());
+            if (partition != null) partition.tiers().onRemoteLogChanged();
+        }
+        lifecycle.replication().remoteLogs().onImage();
         lifecycle.openNext();
         while (!imageWaiters.isEmpty() && imageWaiters.firstKey() <= newImage.index()) {
             imageWaiters.pollFirstEntry().getValue().forEach(promise -> promise.complete(newImage));
@@ -243,9 +250,10 @@ public final class Shard {
         if (slots.isEmpty()) return;
         var config = context.config(image, topic.name());
         for (var slot : slots) {
-            if (slot.partition == null) continue;
-            slot.partition.configure(config);
-            slot.partition.role().updateLeadership(PartitionLeadership.of(context, image, topic, slot.id.index()));
+            var partition = slot.partition;
+            if (partition == null) continue;
+            partition.configure(config);
+            partition.role().updateLeadership(PartitionLeadership.of(context, image, topic, slot.id.index()));
         }
     }
 

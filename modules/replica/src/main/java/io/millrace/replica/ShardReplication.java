@@ -49,6 +49,8 @@ final class ShardReplication {
     private final Supplier<ClusterImage> image;
     private final Consumer<Partition> reopener;
     private final IsrUpdater isrUpdater;
+    private final RemoteLogUpdater remoteLogs;
+    private final BiConsumer<Partition, FollowerState.Action> truncator;
     private final Supplier<Shards> shards;
     private final ReplicaFetchers fetchers;
     private final CorruptReplicas corruptReplicas;
@@ -87,6 +89,8 @@ final class ShardReplication {
         this.reopener = reopener;
         this.isrUpdater = new IsrUpdater(context, loop, image);
         this.shards = shards;
+        this.remoteLogs = new RemoteLogUpdater(context, loop, image);
+        this.truncator = truncator;
         this.fetchers = new ReplicaFetchers(
                 loop, context, truncator, image, () -> shards.get().catchUpThrottle());
         this.corruptReplicas = new CorruptReplicas(context, loop);
@@ -101,6 +105,25 @@ final class ShardReplication {
 
     Clock clock() {
         return context.clock();
+    }
+
+    ClusterImage image() {
+        return image.get();
+    }
+
+    RemoteLogUpdater remoteLogs() {
+        return remoteLogs;
+    }
+
+    /// Null if this node has no object store.
+    @Nullable
+    RemoteReader remoteReader() {
+        return shards.get().remoteReader(loop);
+    }
+
+    /// Closes a partition, clears its log, and opens it again.
+    void restart(Partition partition, FollowerState.Action.SkipTo action) {
+        truncator.accept(partition, action);
     }
 
     BatchCodecs codecs() {

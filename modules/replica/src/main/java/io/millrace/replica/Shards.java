@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +26,7 @@ public final class Shards {
     private final CatchUpThrottle catchUpThrottle = new CatchUpThrottle();
 
     private List<PartitionExtension.Factory> extensionFactories = List.of();
+    private @Nullable PerShard<? extends RemoteReader> remoteReaders;
     private Function<Shard, BrokerClient> localClient = _ -> BrokerClient.NO_PEERS;
 
     /// @param all by the index of their loops
@@ -44,6 +46,16 @@ public final class Shards {
 
     List<PartitionExtension.Factory> extensionFactories() {
         return extensionFactories;
+    }
+
+    /// Sets the readers of the object store, if the node has one. Called before the loops get the first image.
+    public void setRemoteReaders(PerShard<? extends RemoteReader> readers) {
+        this.remoteReaders = readers;
+    }
+
+    @Nullable
+    RemoteReader remoteReader(Loop loop) {
+        return remoteReaders == null ? null : remoteReaders.of(ofLoop(loop));
     }
 
     /// Sets the in-process client of each loop, with which this node sends requests to itself. Called once, before the

@@ -25,6 +25,7 @@ import java.util.Map;
 /// @param schemaValidation  what the leader checks with the schemas of the records
 /// @param consumers         the groups whose consumption deletes records (`retention.consumers`); empty for
 ///                          none, and if the topic is compacted
+/// @param tiering           what goes to the object store, and what stays on the local disks
 public record TopicConfig(
         LogConfig log,
         int codec,
@@ -40,7 +41,8 @@ public record TopicConfig(
         boolean hadDelays,
         long ttlMs,
         SchemaValidation schemaValidation,
-        List<String> consumers) {
+        List<String> consumers,
+        TopicTiering tiering) {
 
     /// The values of `schema.validation`.
     enum SchemaValidation {
@@ -67,8 +69,9 @@ public record TopicConfig(
     static TopicConfig from(ConfigValues values) {
         var codec = values.get(TopicSettings.COMPRESSION_TYPE);
         boolean isCompacted = values.get(TopicSettings.CLEANUP_POLICY).contains("compact");
+        var log = LogConfig.from(values);
         return new TopicConfig(
-                LogConfig.from(values),
+                log,
                 CODECS.indexOf(codec),
                 level(codec, values),
                 Math.toIntExact(values.get(TopicSettings.MAX_MESSAGE_BYTES)),
@@ -85,7 +88,8 @@ public record TopicConfig(
                 values.get(TopicSettings.DELIVERY_TTL).toMillis(),
                 SchemaValidation.valueOf(
                         values.get(TopicSettings.SCHEMA_VALIDATION).toUpperCase(Locale.ROOT)),
-                isCompacted ? List.of() : values.get(TopicSettings.RETENTION_CONSUMERS));
+                isCompacted ? List.of() : values.get(TopicSettings.RETENTION_CONSUMERS),
+                TopicTiering.from(values, log));
     }
 
     /// The settings for the dead letters that nodes write. Their source has accepted the records, and may delete
@@ -106,7 +110,8 @@ public record TopicConfig(
                 hadDelays,
                 ttlMs,
                 SchemaValidation.OFF,
-                consumers);
+                consumers,
+                tiering);
     }
 
     /// Whether producers may delay records.

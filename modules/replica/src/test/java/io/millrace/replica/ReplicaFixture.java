@@ -249,6 +249,7 @@ final class ReplicaFixture implements AutoCloseable {
                 case ReadResult.Done done -> {
                     return done;
                 }
+                case ReadResult.Download _ -> throw new AssertionError("there is no object store");
                 case ReadResult.Cold(var lookup) -> {
                     lookup.run();
                     var refused = partition.reader().completeLookup(lookup);
@@ -263,7 +264,7 @@ final class ReplicaFixture implements AutoCloseable {
         switch (result) {
             case ReadResult.Records(var slice, var _, var _, var _, var _, var _)
             when slice != null -> slice.fileSlice().release();
-            case ReadResult.Cold(var lookup) -> lookup.release();
+            case ReadResult.Load load -> load.release();
             case ReadResult.Done _ -> {}
         }
     }

@@ -2,18 +2,45 @@ package io.millrace.request;
 
 import io.millrace.log.read.ColdLookup;
 import io.millrace.model.Promise;
+import io.millrace.replica.LoadOutcome;
+import io.millrace.replica.Partition;
+import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
 
-/// Loads log data that is not in the page cache, on a file thread, so that event loops do not block on disk reads.
-/// That concerns readers far behind the end of a log.
+/// Loads records that are not in memory, so that event loops do not block: from the disk on a file thread, or from
+/// the object store. That concerns readers far behind the end of a log.
 public final class ColdReads {
 
     private final FileTaskRunner fileTasks;
 
     public ColdReads(FileTaskRunner fileTasks) {
         this.fileTasks = fileTasks;
+    }
+
+    /// Loads what a read of `partition` needs, wherever it is. Not for followers.
+    ///
+    /// @param owner the shard of the partition, on whose loop the promise completes
+    public Promise<LoadOutcome> load(Shard owner, Partition partition, ReadResult.Load load) {
+        return switch (load) {
+            case ReadResult.Download download -> download.outcome();
+            case ReadResult.Cold(var lookup) ->
+                load(owner, lookup)
+                        .map(loading -> loading.map(loaded -> complete(partition, loaded)))
+                        .orElseGet(() -> Promise.completed(LoadOutcome.LATER));
+        };
+    }
+
+    /// Records that were deleted from the disk meanwhile may be in the object store: the next read finds out.
+    private static LoadOutcome complete(Partition partition, ColdLookup lookup) {
+        return partition
+                .reader()
+                .completeLookup(lookup)
+                .filter(refusal -> refusal.code() != Errors.OFFSET_OUT_OF_RANGE)
+                .<LoadOutcome>map(LoadOutcome.Failed::new)
+                .orElse(LoadOutcome.LOADED);
     }
 
     /// Runs `lookup` on a file thread.

@@ -1,7 +1,6 @@
 package io.millrace.request;
 
 import io.millrace.disk.FileSlice;
-import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
@@ -10,6 +9,7 @@ import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
+import io.millrace.replica.LoadOutcome;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
@@ -110,7 +110,7 @@ public final class RecordRangeReader {
                                 : new Chunk.Failed(refused.code()));
             }
             case ReadResult.Diverged _ -> Promise.completed(new Chunk.Failed(Errors.NOT_LEADER_OR_FOLLOWER));
-            case ReadResult.Cold(var lookup) -> load(request, lookup);
+            case ReadResult.Load load -> load(request, load);
             case ReadResult.Records records -> {
                 var slice = records.slice();
                 yield slice == null
@@ -121,19 +121,15 @@ public final class RecordRangeReader {
     }
 
     /// Loads records that are not in memory, then reads again.
-    private Promise<Chunk> load(Request request, ColdLookup lookup) {
-        var partition = request.partition();
-        return coldReads
-                .load(request.owner(), lookup)
-                .map(loading -> loading.flatMap(loaded -> partition
-                        .reader()
-                        .completeLookup(loaded)
-                        .map(refused -> Promise.<Chunk>completed(new Chunk.Failed(refused.code())))
-                        .orElseGet(() -> read(request))))
-                .orElseGet(() -> readLater(request));
+    private Promise<Chunk> load(Request request, ReadResult.Load load) {
+        return coldReads.load(request.owner(), request.partition(), load).flatMap(outcome -> switch (outcome) {
+            case LoadOutcome.Loaded() -> read(request);
+            case LoadOutcome.Later() -> readLater(request);
+            case LoadOutcome.Failed(var refusal) -> Promise.<Chunk>completed(new Chunk.Failed(refusal.code()));
+        });
     }
 
-    /// The file threads are busy.
+    /// The file threads are busy, or a download takes long.
     private Promise<Chunk> readLater(Request request) {
         var later = new Promise<Chunk>();
         request.owner().loop().schedule(RETRY_DELAY_NS, () -> read(request).thenAccept(later::complete));
@@ -209,7 +205,7 @@ public final class RecordRangeReader {
     public long endOfBatch(Partition partition, long offset) {
         var read = partition.read(new ReadContext.Local(), offset, 1, true);
         if (!(read instanceof ReadResult.Records records) || records.slice() == null) {
-            if (read instanceof ReadResult.Cold(var lookup)) lookup.release();
+            if (read instanceof ReadResult.Load load) load.release();
             return offset + 1;
         }
         var slice = records.slice();

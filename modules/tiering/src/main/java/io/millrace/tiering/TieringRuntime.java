@@ -1,6 +1,7 @@
 package io.millrace.tiering;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.metrics.Metrics;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
@@ -11,6 +12,8 @@ import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.access.StoreCheck;
 import io.millrace.tiering.access.TieringConfig;
 import io.millrace.tiering.backup.Backups;
+import io.millrace.tiering.lead.DeletedTopics;
+import io.millrace.tiering.lead.ShardTiering;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
@@ -25,6 +28,8 @@ public final class TieringRuntime {
     private final PerShard<StoreAccess> access;
     private final StoreAccess first;
     private final Backups backups;
+    private final PerShard<ShardTiering> partitions;
+    private final DeletedTopics deletedTopics;
 
     /// Nothing is sent to the store before the first metadata arrives.
     ///
@@ -38,11 +43,37 @@ public final class TieringRuntime {
                 shard -> new StoreAccess(shard, context, store, check, setup.config(), seed(idGenerator.get())));
         this.first = access.all().getFirst();
         this.backups = new Backups(first, shards);
-        context.metrics()
-                .gauge(
-                        "millrace_object_store_usable",
-                        "Whether the last check of the object store succeeded: 0 or 1",
-                        () -> check.status().isUsable() ? 1 : 0);
+        var shared = new ShardTiering.Shared(shards.all().size());
+        this.partitions = new PerShard<>(shards, shard -> new ShardTiering(access.of(shard), shared));
+        this.deletedTopics = new DeletedTopics(first);
+        shards.setRemoteReaders(
+                new PerShard<>(shards, shard -> partitions.of(shard).reader()));
+        registerMetrics(context.metrics());
+    }
+
+    private void registerMetrics(Metrics metrics) {
+        metrics.gauge(
+                "millrace_object_store_bytes",
+                "Size of the records that the partitions led by this node have in the object store",
+                () -> partitions.all().stream()
+                        .mapToLong(ShardTiering::remoteBytes)
+                        .sum());
+        metrics.gauge(
+                "millrace_object_store_cache_bytes",
+                "Disk space taken by records downloaded from the object store",
+                this::cacheBytes);
+        metrics.gauge(
+                "millrace_object_store_upload_lag_seconds",
+                "For how long the oldest record has waited for its upload to the object store",
+                () -> partitions.all().stream()
+                                .mapToLong(ShardTiering::uploadLagMs)
+                                .max()
+                                .orElse(0)
+                        / 1_000);
+        metrics.gauge(
+                "millrace_object_store_usable",
+                "Whether the last check of the object store succeeded: 0 or 1",
+                () -> check.status().isUsable() ? 1 : 0);
     }
 
     private static long seed(Uuid id) {
@@ -54,19 +85,38 @@ public final class TieringRuntime {
         boolean isFirstImage =
                 before.clusterId().isEmpty() && !shard.image().clusterId().isEmpty();
         access.of(shard).time().onImage(shard.image(), isFirstImage);
+        if (isFirstImage) partitions.of(shard).start();
         if (shard != first.shard()) return;
         if (isFirstImage) {
             check.start(shard.image().clusterId());
             scheduleTick();
         }
         backups.onMetadataUpdate(before);
+        deletedTopics.onMetadataUpdate(before);
     }
 
     private void scheduleTick() {
         first.loop().schedule(first.config().tick().toNanos(), () -> {
             scheduleTick();
             backups.tick();
+            if (backups.isResponsible(first.image()) && !first.config().isReadOnly()) deletedTopics.tick();
         });
+    }
+
+    /// Runs on the loop of `shard`, when the node stops.
+    public void close(Shard shard) {
+        partitions.of(shard).close();
+    }
+
+    /// The disk space that downloaded records take. Any thread.
+    public long cacheBytes() {
+        return partitions.all().stream()
+                .mapToLong(tiering -> tiering.reader().cacheBytes())
+                .sum();
+    }
+
+    public ShardTiering of(Shard shard) {
+        return partitions.of(shard);
     }
 
     public Backups backups() {

@@ -177,6 +177,7 @@ final class FollowerPartition {
             case ReadResult.Refused refused
             when refused.code() == Errors.OFFSET_OUT_OF_RANGE -> addProducers(refused, partition, coldReads);
             case ReadResult.Done done -> Promise.completed(done);
+            case ReadResult.Download _ -> throw new IllegalStateException("followers do not read the object store");
             case ReadResult.Cold(var lookup) -> {
                 if (lookups == MAX_LOOKUPS) {
                     lookup.release();

@@ -1,15 +1,16 @@
 package io.millrace.broker.fetch;
 
-import io.millrace.log.read.TimeLookup;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordReader;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
+import io.millrace.replica.TimeResult;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
-import java.io.IOException;
+import io.millrace.request.TimeSearch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,18 +21,13 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// ListOffsets, versions 1 to 11: returns the earliest or latest offset of a partition, that of the record with
 /// the greatest timestamp, or that of the first record at or after a timestamp. For READ_COMMITTED clients the
 /// last stable offset is the end of the partition.
 ///
-/// Lookups by timestamp read the log. They run on file threads, at most two at a time per connection. If the queue
-/// of the file threads is full, they are retried.
+/// Lookups by timestamp read the log or the object store ([TimeSearch]), at most two at a time per connection.
 public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestData, ListOffsetsResponseData> {
-
-    private static final Logger LOG = LoggerFactory.getLogger(ListOffsetsHandler.class);
 
     private static final int FIRST_VERSION_WITH_EPOCHS = 4;
     private static final int FIRST_VERSION_WITH_NOT_AVAILABLE = 5;
@@ -44,15 +40,13 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     private static final long LATEST_TIERED = -5;
     private static final long EARLIEST_PENDING_UPLOAD = -6;
 
-    private static final long RETRY_DELAY_NS = 10_000_000;
-
     private final PartitionLookup lookup;
-    private final FileTaskRunner fileTasks;
+    private final ColdReads coldReads;
     private final RecordReader reader;
 
     public ListOffsetsHandler(PartitionLookup lookup, FileTaskRunner fileTasks, RecordReader reader) {
         this.lookup = lookup;
-        this.fileTasks = fileTasks;
+        this.coldReads = new ColdReads(fileTasks);
         this.reader = reader;
     }
 
@@ -147,16 +141,40 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
             return Promise.completed(
                     offsetResponse(partition, index, requested.end(partition)).setLeaderEpoch(epoch));
         }
-        if (time == EARLIEST || time == EARLIEST_LOCAL) {
-            return Promise.completed(offsetResponse(partition, index, partition.logStartOffset()));
-        }
-        if (time == LATEST_TIERED || time == EARLIEST_PENDING_UPLOAD) return Promise.completed(emptyResponse(index));
+        if (time == EARLIEST) return Promise.completed(offsetResponse(partition, index, partition.logStartOffset()));
+        if (time == EARLIEST_LOCAL)
+            return Promise.completed(
+                    offsetResponse(partition, index, partition.tiers().localStartOffset()));
+        if (time == LATEST_TIERED) return Promise.completed(latestTiered(partition, index));
+        if (time == EARLIEST_PENDING_UPLOAD) return Promise.completed(earliestPendingUpload(partition, index));
         if (!isTimeLookup(time)) return Promise.completed(errorResponse(context, index, Errors.UNSUPPORTED_VERSION));
-        long end = requested.end(partition);
-        var timeLookup = time == MAX_TIMESTAMP
-                ? partition.offsetSearch().maxTimestamp(end, reader)
-                : partition.offsetSearch().firstAtOrAfter(time, end, reader);
-        return submitTimeLookup(context, owner, partition.topic(), index, timeLookup);
+        var search = new TimeSearch(owner, partition, coldReads, reader, requested.end(partition));
+        return (time == MAX_TIMESTAMP ? search.maxTimestamp() : search.firstAtOrAfter(time))
+                .map(result -> switch (result) {
+                    case TimeResult.Found(var found) ->
+                        new ListOffsetsPartitionResponse()
+                                .setPartitionIndex(index)
+                                .setOffset(found.offset())
+                                .setTimestamp(found.timestampMs())
+                                .setLeaderEpoch(found.leaderEpoch());
+                    case TimeResult.None() -> emptyResponse(index);
+                    case TimeResult.Failed(var code) -> errorResponse(context, index, code);
+                });
+    }
+
+    /// The last offset in the object store (KIP-1005).
+    private static ListOffsetsPartitionResponse latestTiered(Partition partition, int index) {
+        var objects = partition.tiers().remote().objects();
+        return objects == null
+                ? emptyResponse(index)
+                : emptyResponse(index).setOffset(objects.offsets().end() - 1).setLeaderEpoch(objects.lastEpoch());
+    }
+
+    /// The first offset that is still to be uploaded (KIP-1023).
+    private static ListOffsetsPartitionResponse earliestPendingUpload(Partition partition, int index) {
+        if (!partition.tiers().isTiered()) return emptyResponse(index);
+        return offsetResponse(
+                partition, index, Math.max(partition.tiers().remote().endOffset(), partition.logStartOffset()));
     }
 
     /// The error while this node cannot be certain of the high watermark. A new leader does not know yet what was
@@ -167,47 +185,6 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
         return context.version() < FIRST_VERSION_WITH_NOT_AVAILABLE
                 ? Errors.LEADER_NOT_AVAILABLE
                 : Errors.OFFSET_NOT_AVAILABLE;
-    }
-
-    private Promise<ListOffsetsPartitionResponse> submitTimeLookup(
-            RequestContext context, Shard owner, String topic, int index, TimeLookup timeLookup) {
-        return fileTasks
-                .submit(
-                        owner,
-                        () -> runTimeLookup(context, topic, index, timeLookup),
-                        () -> storageError(context, index),
-                        _ -> {})
-                .orElseGet(() -> {
-                    var retried = new Promise<ListOffsetsPartitionResponse>();
-                    owner.loop()
-                            .schedule(
-                                    RETRY_DELAY_NS,
-                                    () -> submitTimeLookup(context, owner, topic, index, timeLookup)
-                                            .thenAccept(retried::complete));
-                    return retried;
-                });
-    }
-
-    /// Runs on a file thread.
-    private static ListOffsetsPartitionResponse runTimeLookup(
-            RequestContext context, String topic, int index, TimeLookup timeLookup) {
-        try {
-            return timeLookup
-                    .find()
-                    .map(found -> new ListOffsetsPartitionResponse()
-                            .setPartitionIndex(index)
-                            .setOffset(found.offset())
-                            .setTimestamp(found.timestampMs())
-                            .setLeaderEpoch(found.leaderEpoch()))
-                    .orElseGet(() -> emptyResponse(index));
-        } catch (IOException | RecordReader.MalformedRecords e) {
-            LOG.warn("partition {}-{}: a ListOffsets lookup by timestamp failed", topic, index, e);
-            return storageError(context, index);
-        }
-    }
-
-    private static ListOffsetsPartitionResponse storageError(RequestContext context, int index) {
-        return errorResponse(context, index, Errors.KAFKA_STORAGE_ERROR);
     }
 
     private static ListOffsetsPartitionResponse offsetResponse(Partition partition, int index, long offset) {

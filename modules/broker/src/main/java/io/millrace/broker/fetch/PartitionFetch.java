@@ -2,8 +2,8 @@ package io.millrace.broker.fetch;
 
 import io.millrace.broker.fetch.FetchSession.Position;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
-import io.millrace.log.read.ColdLookup;
 import io.millrace.model.Promise;
+import io.millrace.replica.LoadOutcome;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
@@ -63,8 +63,8 @@ final class PartitionFetch {
     /// fewer.
     private boolean isSkipped;
 
-    /// The file threads were busy, or the log kept changing while data was loaded. The partition is read again
-    /// soon.
+    /// The file threads were busy, a download takes long, or the log kept changing while data was loaded. The
+    /// partition is read again soon.
     private boolean isPostponed;
 
     /// The result of the last read; null before and during a read. Its slice, if any, must be released.
@@ -220,7 +220,7 @@ final class PartitionFetch {
         if (view != null && (limit > 0 || atLeastOneBatch))
             return readView(view, partition, options, Math.min(limit, options.maxViewBytes()), lookups);
         return switch (partition.read(readContext, requested.fetchOffset(), limit, atLeastOneBatch)) {
-            case ReadResult.Cold(var lookup) -> loadAndRead(partition, lookup, options, lookups);
+            case ReadResult.Load load -> loadAndRead(partition, load, options, lookups);
             case ReadResult.Done done
             when !partition.reader().isCertain(done, requested.fetchOffset()) ->
                 setCertainResult(partition, done, options);
@@ -240,7 +240,7 @@ final class PartitionFetch {
         // the epoch belongs to the record before the requested offset
         var context = offset == requested.fetchOffset() ? readContext : readContext.withoutLastEpoch();
         return switch (partition.read(context, offset, FilteredRead.STEP_BYTES, true)) {
-            case ReadResult.Cold(var lookup) -> loadAndRead(partition, lookup, options, lookups);
+            case ReadResult.Load load -> loadAndRead(partition, load, options, lookups);
             case ReadResult.Done done
             when !partition.reader().isCertain(done, offset) -> setCertainResult(partition, done, options);
             case ReadResult.Records records
@@ -302,22 +302,22 @@ final class PartitionFetch {
         partition.addListener(listener);
     }
 
-    private Promise<Boolean> loadAndRead(Partition partition, ColdLookup lookup, ReadOptions options, int lookups) {
-        expectedBytes = lookup.expectedBytes();
+    private Promise<Boolean> loadAndRead(Partition partition, ReadResult.Load load, ReadOptions options, int lookups) {
+        expectedBytes = load.expectedBytes();
         if (lookups == MAX_LOOKUPS) {
-            lookup.release();
+            load.release();
             return postpone(partition, options);
         }
-        var loading = options.coldReads().load(owner, lookup);
-        if (loading.isEmpty()) return postpone(partition, options);
-        return loading.get().flatMap(loaded -> {
-            var refused = partition.reader().completeLookup(loaded);
-            if (refused.isPresent()) {
-                setResult(partition, refused.get(), options);
-                return Promise.completed(true);
+        return options.coldReads().load(owner, partition, load).flatMap(outcome -> switch (outcome) {
+            case LoadOutcome.Later() -> postpone(partition, options);
+            case LoadOutcome.Failed(var refusal) -> {
+                setResult(partition, refusal, options);
+                yield Promise.completed(true);
             }
-            var current = owner.partitionIfOpen(topicId, position.key().partition());
-            return current == null ? setError(Errors.NOT_LEADER_OR_FOLLOWER) : read(current, options, lookups + 1);
+            case LoadOutcome.Loaded() -> {
+                var current = owner.partitionIfOpen(topicId, position.key().partition());
+                yield current == null ? setError(Errors.NOT_LEADER_OR_FOLLOWER) : read(current, options, lookups + 1);
+            }
         });
     }
 

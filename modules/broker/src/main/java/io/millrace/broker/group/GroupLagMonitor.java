@@ -3,11 +3,14 @@ package io.millrace.broker.group;
 import io.millrace.broker.group.PartitionLag.Measurement;
 import io.millrace.log.read.BatchTimeLookup;
 import io.millrace.model.Clock;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.replica.TimeResult;
 import io.millrace.request.FileTaskRunner;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -210,13 +213,45 @@ final class GroupLagMonitor {
         for (var lag : requested) lookups.add(timestampLookup(owner, lag));
         return fileTasks
                 .submit(owner, () -> readTimestamps(lookups), List::<Long>of, _ -> {})
+                .map(reading -> reading.flatMap(times -> withRemoteTimestamps(owner, requested, times)))
                 .orElseGet(() -> Promise.completed(List.of()));
+    }
+
+    /// Adds the timestamps of the records that only the object store has.
+    private static Promise<List<Long>> withRemoteTimestamps(
+            Shard owner, List<PartitionLag> requested, List<Long> localTimes) {
+        var times = new ArrayList<Promise<Long>>();
+        for (int i = 0; i < localTimes.size(); i++) {
+            var lag = requested.get(i);
+            var partition = owner.partitionIfOpen(lag.topicId(), lag.partition());
+            long first = lag.measurement().firstUncommitted();
+            boolean isRemote = partition != null
+                    && first >= partition.logStartOffset()
+                    && first < partition.tiers().localStartOffset();
+            times.add(
+                    isRemote && partition != null
+                            ? remoteTimestamp(partition, first)
+                            : Promise.completed(localTimes.get(i)));
+        }
+        return Promise.allOf(times);
+    }
+
+    private static Promise<Long> remoteTimestamp(Partition partition, long offset) {
+        return partition
+                .tiers()
+                .findByTime(0, new OffsetRange(offset, partition.tiers().localStartOffset()))
+                .map(result -> switch (result) {
+                    case TimeResult.Found(var found) -> found.timestampMs();
+                    case TimeResult.None() -> -1L;
+                    case TimeResult.Failed _ -> READ_FAILED;
+                });
     }
 
     private static @Nullable BatchTimeLookup timestampLookup(Shard owner, PartitionLag lag) {
         var partition = owner.partitionIfOpen(lag.topicId(), lag.partition());
         long first = lag.measurement().firstUncommitted();
-        if (partition == null || first < partition.logStartOffset() || first >= partition.highWatermark()) return null;
+        if (partition == null || first < partition.tiers().localStartOffset() || first >= partition.highWatermark())
+            return null;
         return partition.offsetSearch().batchTime(first);
     }
 

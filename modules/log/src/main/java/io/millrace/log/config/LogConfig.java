@@ -62,4 +62,23 @@ public record LogConfig(
                 values.get(ServerSettings.PRODUCER_EXPIRATION_MS),
                 compaction);
     }
+
+    /// The same with a [#fileDeleteDelayMs] of at most `maxMs`.
+    public LogConfig withMaxFileDeleteDelay(long maxMs) {
+        return new LogConfig(
+                durability,
+                segmentBytes,
+                segmentMs,
+                segmentJitterMs,
+                indexIntervalBytes,
+                segmentIndexBytes,
+                retentionBytes,
+                retentionMs,
+                deletesOldSegments,
+                Math.min(fileDeleteDelayMs, maxMs),
+                flushMessages,
+                flushMs,
+                producerExpiryMs,
+                compaction);
+    }
 }

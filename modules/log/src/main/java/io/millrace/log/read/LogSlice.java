@@ -31,11 +31,7 @@ public record LogSlice(
     /// Whether a batch of the slice belongs to an aborted transaction, as far as these are known.
     public boolean isAborted(RecordBatch batch) {
         if (abortedTransactions.isEmpty() || !batch.isTransactional()) return false;
-        for (var transaction : abortedTransactions) {
-            if (transaction.producerId() == batch.producerId()
-                    && transaction.firstOffset() <= batch.baseOffset()
-                    && batch.baseOffset() <= transaction.lastOffset()) return true;
-        }
+        for (var transaction : abortedTransactions) if (transaction.contains(batch)) return true;
         return false;
     }
 }

@@ -24,6 +24,7 @@ import io.millrace.quorum.Quorum;
 import io.millrace.replica.CompactionScheduler;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.ScrubScheduler;
+import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.replica.view.PartitionViews;
@@ -161,6 +162,11 @@ public record BrokerRuntime(
                 (logins, checks) ->
                         new SaslFrameHandler(handler, logins, checks, config.tokenSecrets(), shards, context),
                 apis.durableOffsetsHandler());
+    }
+
+    /// Ends the uploads and frees the cache of one loop. Runs on that loop.
+    public void closeTiering(Shard shard) {
+        if (tiering != null) tiering.close(shard);
     }
 
     /// Lets this node balance the cluster and measure disk quotas while it is the controller, and tell other

@@ -1,8 +1,8 @@
 package io.millrace.queue.delivery;
 
-import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
+import io.millrace.replica.LoadOutcome;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
@@ -73,7 +73,7 @@ final class SliceReader {
                 lookup.release();
                 yield readAhead.flatMap(_ -> read(reader, offset, maxBytes, lookups));
             }
-            case ReadResult.Cold(var lookup) -> load(reader, lookup, offset, maxBytes, lookups);
+            case ReadResult.Load load -> load(reader, load, offset, maxBytes, lookups);
             case ReadResult.Records found -> {
                 var slice = found.slice();
                 yield Promise.completed(
@@ -85,16 +85,15 @@ final class SliceReader {
         };
     }
 
-    private Promise<Result> load(ReadContext reader, ColdLookup lookup, long offset, int maxBytes, int lookups) {
+    private Promise<Result> load(ReadContext reader, ReadResult.Load load, long offset, int maxBytes, int lookups) {
         if (lookups == MAX_LOOKUPS) {
-            lookup.release();
+            load.release();
             return retryLater();
         }
-        var loading = context.coldReads().load(shard, lookup);
-        if (loading.isEmpty()) return retryLater();
-        return loading.get().flatMap(loaded -> {
-            var refused = partition.reader().completeLookup(loaded);
-            return refused.isPresent() ? missing(refused.get().code()) : read(reader, offset, maxBytes, lookups + 1);
+        return context.coldReads().load(shard, partition, load).flatMap(outcome -> switch (outcome) {
+            case LoadOutcome.Loaded() -> read(reader, offset, maxBytes, lookups + 1);
+            case LoadOutcome.Later() -> retryLater();
+            case LoadOutcome.Failed(var refusal) -> missing(refusal.code());
         });
     }
 

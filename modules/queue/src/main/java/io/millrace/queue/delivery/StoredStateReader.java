@@ -3,13 +3,12 @@ package io.millrace.queue.delivery;
 import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
-import io.millrace.log.read.TimeLookup;
 import io.millrace.model.Promise;
-import io.millrace.model.record.RecordReader;
 import io.millrace.queue.sharestate.ShareStateStore.ReadResult;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
-import java.io.IOException;
+import io.millrace.replica.TimeResult;
+import io.millrace.request.TimeSearch;
 import java.time.Duration;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -128,19 +127,11 @@ final class StoredStateReader {
         if (!reset.startsWith(BY_DURATION)) return Promise.completed(end);
         long timeMs = context.clock().wallMs()
                 - Duration.parse(reset.substring(BY_DURATION.length())).toMillis();
-        var lookup = partition.offsetSearch().firstAtOrAfter(timeMs, end, context.reader());
-        return context.coldReads()
-                .run(shard, () -> find(lookup, end), UNKNOWN)
-                .orElseGet(() -> Promise.completed(UNKNOWN));
-    }
-
-    /// Runs on a file thread.
-    private static long find(TimeLookup lookup, long end) {
-        try {
-            return lookup.find().map(TimeLookup.Result::offset).orElse(end);
-        } catch (IOException | RecordReader.MalformedRecords e) {
-            LOG.warn("the first record by time cannot be found", e);
-            return UNKNOWN;
-        }
+        var search = new TimeSearch(shard, partition, context.coldReads(), context.reader(), end);
+        return search.firstAtOrAfter(timeMs).map(result -> switch (result) {
+            case TimeResult.Found(var found) -> found.offset();
+            case TimeResult.None() -> end;
+            case TimeResult.Failed _ -> UNKNOWN;
+        });
     }
 }

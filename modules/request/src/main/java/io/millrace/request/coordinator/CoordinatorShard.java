@@ -1,7 +1,6 @@
 package io.millrace.request.coordinator;
 
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
-import io.millrace.log.read.ColdLookup;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -14,6 +13,7 @@ import io.millrace.model.record.RecordReader;
 import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.model.record.TransactionMarker;
 import io.millrace.model.statemachine.StateMachine;
+import io.millrace.replica.LoadOutcome;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Peers;
 import io.millrace.replica.ReadContext;
@@ -237,24 +237,21 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
                 onLoadFailed("reading at offset %d: %s".formatted(offset, refused.code()));
             case ReadResult.Diverged diverged -> onLoadFailed("reading at offset %d: %s".formatted(offset, diverged));
             case ReadResult.Records records -> replay(partition, offset, records);
-            case ReadResult.Cold(var lookup) -> loadChunk(partition, offset, lookup);
+            case ReadResult.Load load -> loadChunk(partition, offset, load);
         }
     }
 
     /// Loads the next chunk from the disk on a file thread, then continues the replay. Retries if the queue of the
     /// file threads is full.
-    private void loadChunk(Partition partition, long offset, ColdLookup lookup) {
-        setup.coldReads()
-                .load(shard, lookup)
-                .ifPresentOrElse(
-                        loading -> loading.thenAccept(loaded -> partition
-                                .reader()
-                                .completeLookup(loaded)
-                                .ifPresentOrElse(
-                                        refused -> onLoadFailed(
-                                                "reading at offset %d: %s".formatted(offset, refused.code())),
-                                        () -> replay(partition, offset))),
-                        () -> shard.loop().schedule(RETRY_DELAY_NS, () -> replay(partition, offset)));
+    private void loadChunk(Partition partition, long offset, ReadResult.Load load) {
+        setup.coldReads().load(shard, partition, load).thenAccept(outcome -> {
+            switch (outcome) {
+                case LoadOutcome.Loaded() -> replay(partition, offset);
+                case LoadOutcome.Later() -> shard.loop().schedule(RETRY_DELAY_NS, () -> replay(partition, offset));
+                case LoadOutcome.Failed(var refusal) ->
+                    onLoadFailed("reading at offset %d: %s".formatted(offset, refusal.code()));
+            }
+        });
     }
 
     private void replay(Partition partition, long offset, ReadResult.Records records) {

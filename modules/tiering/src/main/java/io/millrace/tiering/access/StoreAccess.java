@@ -1,7 +1,6 @@
 package io.millrace.tiering.access;
 
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ObjectId;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
@@ -31,6 +30,7 @@ public final class StoreAccess {
     private final TieringConfig config;
     private final StoreTime time;
     private final SplittableRandom random;
+    private final ScratchFiles scratchFiles;
 
     /// @param seed differs between loops, nodes and starts
     public StoreAccess(
@@ -42,17 +42,29 @@ public final class StoreAccess {
         this.config = config;
         this.time = new StoreTime(context.clock(), config.tick());
         this.random = new SplittableRandom(seed);
+        this.scratchFiles = new ScratchFiles(shard.loop().index());
     }
 
-    /// An id that no object has.
-    public ObjectId newId(int leaderEpoch) {
-        return new ObjectId(leaderEpoch, random.nextLong());
+    /// A number that no other loop, node or start gets.
+    public long randomNumber() {
+        return random.nextLong();
     }
 
     /// How long to wait after `failures` failures in a row, at least 1: twice as long each time, with jitter.
     public long backoffNs(int failures) {
         long limitNs = Math.min(MAX_RETRY_NS, FIRST_RETRY_NS << Math.min(failures - 1, 16));
         return random.nextLong(limitNs / 2, limitNs);
+    }
+
+    /// From which [StoreClock#backupMs] on an object may be deleted that this loop's image does not name.
+    public long deletionDueMs() {
+        return Math.max(time.nowMs(), image().remoteLogs().clock().nowMs())
+                + Math.max(1, config.deleteDelay().toMillis());
+    }
+
+    /// Whether that time has come, and the store is still this cluster's.
+    public boolean mayDelete(long dueMs) {
+        return image().remoteLogs().clock().backupMs() >= dueMs && check.mayDelete();
     }
 
     /// Completes on this loop after `delayNs`.
@@ -129,5 +141,9 @@ public final class StoreAccess {
 
     public StoreTime time() {
         return time;
+    }
+
+    public ScratchFiles scratchFiles() {
+        return scratchFiles;
     }
 }

@@ -79,7 +79,7 @@ public final class Backups {
     }
 
     /// A backup during a restore would lack the offsets and schemas that are not back yet.
-    private boolean isResponsible(ClusterImage image) {
+    public boolean isResponsible(ClusterImage image) {
         if (!image.level().includes(ClusterLevel.OBJECT_STORAGE)
                 || image.remoteLogs().isRestoring()) return false;
         return image.nodes().stream()

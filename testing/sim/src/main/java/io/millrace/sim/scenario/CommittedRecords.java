@@ -137,6 +137,7 @@ final class CommittedRecords {
                     return offset;
                 }
                 case ReadResult.Diverged diverged -> throw new InvariantViolation("R11", diverged.toString());
+                case ReadResult.Download _ -> throw new IllegalStateException("this node has no object store");
                 case ReadResult.Cold(var lookup) -> {
                     lookup.run();
                     if (partition.reader().completeLookup(lookup).isPresent()) return offset;

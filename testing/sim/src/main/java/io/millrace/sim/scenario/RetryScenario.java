@@ -345,6 +345,7 @@ public final class RetryScenario {
                     case ReadResult.Refused refused ->
                         throw new InvariantViolation("R1", "%d: %s".formatted(offset, refused));
                     case ReadResult.Diverged diverged -> throw new InvariantViolation("R11", diverged.toString());
+                    case ReadResult.Download _ -> throw new IllegalStateException("this node has no object store");
                     case ReadResult.Cold(var lookup) -> {
                         lookup.run();
                         var refused = partition().reader().completeLookup(lookup);

@@ -164,6 +164,7 @@ final class SimFetchSession {
                             common.endOffset(),
                             NO_RECORDS);
                 }
+                case ReadResult.Download _ -> throw new IllegalStateException("this node has no object store");
                 case ReadResult.Cold(var lookup) -> {
                     lookup.run();
                     var failed = partition.reader().completeLookup(lookup);

@@ -1,0 +1,259 @@
+package io.millrace.replica;
+
+import io.millrace.log.Log;
+import io.millrace.log.SegmentSpan;
+import io.millrace.log.TierableLog;
+import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
+import io.millrace.metadata.controller.StoreCommand.Replacement;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.Promise;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Where the records of a partition are: in the object store from [#startOffset] to the remote end, and in the
+/// local log from [#localStartOffset] on. Decides when local segments go. Belongs to the partition's loop.
+///
+/// Invariants of a tiered partition:
+/// 1. Its start offset is that of the [RemoteLog], and advances only through the controller. The start offset of
+///    the [Log] is the local start.
+/// 2. The local start never passes the remote end of a committed [RemoteLog].
+/// 3. A leader has the same records as the store, or its log begins where the store ends.
+public final class PartitionTiers {
+
+    /// Segments that have been uploaded go at once, because their space may be needed.
+    private static final long MAX_FILE_DELETE_DELAY_MS = 1_000;
+
+    /// A follower that misses more than this many segments of uploaded records does not copy them.
+    private static final int MAX_COPIED_SEGMENTS = 8;
+
+    private final Partition partition;
+    private final Log log;
+    private final ShardReplication replication;
+    private final boolean mayBeTiered;
+
+    PartitionTiers(Partition partition, Log log, ShardReplication replication) {
+        this.partition = partition;
+        this.log = log;
+        this.replication = replication;
+        this.mayBeTiered = !TopicNameRules.isInternal(partition.topic())
+                && !partition.topic().equals(TopicNameRules.SCHEMAS);
+    }
+
+    /// What the partition has in the store, by the image of this loop.
+    public RemoteLog remote() {
+        return replication.image().remoteLogs().of(partition.id());
+    }
+
+    /// Whether the partition has objects in the store, or may get some.
+    public boolean isTiered() {
+        return remote().objects() != null
+                || isEnabled()
+                || replication
+                        .remoteLogs()
+                        .isReplacing(partition.id(), partition.leadership().epoch());
+    }
+
+    /// Whether its records belong in the store, by the settings of the topic and of this node.
+    public boolean isEnabled() {
+        return settings().isEnabled()
+                && mayBeTiered
+                && replication.remoteReader() != null
+                && replication.image().level().includes(ClusterLevel.OBJECT_STORAGE);
+    }
+
+    public TopicTiering settings() {
+        return partition.config().tiering();
+    }
+
+    /// The retention and compaction of the topic, which hold for both tiers together.
+    public LogConfig logConfig() {
+        return partition.config().log();
+    }
+
+    /// The settings of the local log.
+    LogConfig localConfig() {
+        return isEnabled() ? logConfig().withMaxFileDeleteDelay(MAX_FILE_DELETE_DELAY_MS) : logConfig();
+    }
+
+    public TierableLog local() {
+        return log.tierableLog();
+    }
+
+    /// The first offset that is not deleted.
+    long startOffset() {
+        var remote = remote();
+        return remote.hasRecords() ? remote.startOffset() : Math.max(remote.startOffset(), log.startOffset());
+    }
+
+    /// The first offset that is read from the local log.
+    public long localStartOffset() {
+        return Math.max(log.startOffset(), remote().firstLocalOffset());
+    }
+
+    /// Deletes the records before `offset`; those of a tiered partition once the controller has committed that.
+    void advanceStart(long offset) throws IOException {
+        if (offset <= startOffset()) return;
+        if (isTiered())
+            replication
+                    .remoteLogs()
+                    .submit(new RemoteLogChange(
+                            partition.id(), partition.leadership().epoch(), offset, null));
+        else log.advanceStartOffset(offset);
+    }
+
+    /// Replaces the objects of the partition, if they still have `expectedVersion`. One replacement at a time.
+    ///
+    /// @param leaderEpoch the epoch in which the objects were written
+    /// @param start       the start offset advances to it in the same step
+    /// @return true when the image has the objects; false when that leader epoch is over, whatever became of them
+    public Promise<Boolean> commit(int leaderEpoch, long start, Replacement replacement) {
+        return replication
+                .remoteLogs()
+                .submit(new RemoteLogChange(partition.id(), leaderEpoch, Math.max(start, startOffset()), replacement));
+    }
+
+    /// The first offset that all in-sync replicas have on their disks, as far as this leader knows.
+    public long firstOffsetOnAllReplicas() {
+        var leader = partition.role().leaderState();
+        return leader == null ? localStartOffset() : leader.highestLogStart(localStartOffset());
+    }
+
+    /// The image has another [RemoteLog].
+    void onRemoteLogChanged() {
+        if (!partition.isLeader()) return;
+        if (remote().endOffset() > log.endOffset()) {
+            restartAtRemoteEnd();
+            return;
+        }
+        applyRetention();
+        partition.deletions().onLogStartAdvanced();
+    }
+
+    /// Whether this log lacks records that an earlier leader has uploaded, or has others in their place. That
+    /// happens after an unclean election or a restore. Logs that agree in the epoch of one offset agree before it.
+    boolean differsFromStore() {
+        var remote = remote();
+        if (remote.endOffset() > log.endOffset()) return true;
+        var objects = remote.objects();
+        if (objects == null || objects.offsets().end() <= log.startOffset()) return false;
+        int localEpoch = log.epochs().epochOf(objects.offsets().end() - 1);
+        return localEpoch >= 0 && objects.lastEpoch() >= 0 && localEpoch != objects.lastEpoch();
+    }
+
+    /// Closes the partition, and opens it again with an empty log that begins where the store ends.
+    void restartAtRemoteEnd() {
+        replication.restart(partition, new FollowerState.Action.SkipTo(remote().endOffset()));
+    }
+
+    /// The leader epoch of a local offset; -1 if it is unknown.
+    public int epochOf(long offset) {
+        return log.epochs().epochOf(offset);
+    }
+
+    /// Where a follower continues that asks for `offset`: there, or at the segment in which the store ends. A
+    /// replica in the ISR has all uploaded records, so it never skips any.
+    ///
+    /// @param isEmpty whether the follower has no records
+    long firstOffsetToCopy(long offset, boolean isEmpty) {
+        long first = log.firstStoredOffset();
+        var remote = remote();
+        if (offset >= remote.endOffset() || !remote.hasRecords()) return first;
+        long tail =
+                Math.max(first, local().segmentAt(remote.endOffset()).offsets().first());
+        if (offset >= tail) return first;
+        boolean isFarBehind = offset < first
+                || isEmpty
+                || local().bytesFrom(offset) - local().bytesFrom(tail)
+                        > (long) MAX_COPIED_SEGMENTS * logConfig().segmentBytes();
+        return isFarBehind ? tail : first;
+    }
+
+    /// Applies the retention of the topic to the local segments, and the local retention to those that have been
+    /// uploaded. Only a leader does that; followers delete what it has deleted.
+    public void applyRetention() {
+        if (!partition.isLeader()) return;
+        var remote = remote();
+        long committed = partition.highWatermark();
+        try {
+            long start = remote.firstLocalOffset();
+            if (isTiered()) {
+                expireLocalSegments(committed);
+                start = Math.max(
+                        start,
+                        local().firstRetainedOffset(
+                                        settings().localRetentionMs(),
+                                        settings().localRetentionBytes(),
+                                        Math.min(committed, remote.endOffset())));
+                if (logConfig().compaction().isEnabled()) local().rollIfOverdue();
+            }
+            advanceLocalStart(Math.min(start, committed));
+        } catch (IOException e) {
+            partition.goOffline(e);
+        }
+    }
+
+    /// If a local segment has expired, so has everything before it.
+    private void expireLocalSegments(long committed) throws IOException {
+        var config = logConfig();
+        if (!config.deletesOldSegments()) return;
+        long first = local().firstRetainedOffset(config.retentionMs(), config.retentionBytes(), committed);
+        if (first > log.startOffset()) advanceStart(first);
+    }
+
+    private void advanceLocalStart(long offset) throws IOException {
+        if (offset <= log.startOffset()) return;
+        log.advanceStartOffset(offset);
+        partition.fetchWaiters().notifyFollowers();
+    }
+
+    /// The oldest local segment, if it is closed and has been uploaded.
+    public Optional<SegmentSpan> oldestUploadedSegment() {
+        var oldest = local().segmentAt(log.startOffset());
+        long safeEnd = Math.min(remote().endOffset(), partition.highWatermark());
+        boolean mayGo = !partition.isOffline()
+                && oldest.isClosed()
+                && oldest.offsets().end() <= safeEnd
+                && oldest.offsets().end() > log.startOffset();
+        return mayGo ? Optional.of(oldest) : Optional.empty();
+    }
+
+    /// Deletes the [#oldestUploadedSegment], whatever the local retention is, on a leader or on a follower.
+    public void dropOldestUploadedSegment() {
+        try {
+            advanceLocalStart(oldestUploadedSegment()
+                    .map(segment -> segment.offsets().end())
+                    .orElse(0L));
+        } catch (IOException e) {
+            partition.goOffline(e);
+        }
+    }
+
+    /// Frees the space of some segments before the local start.
+    public void deleteSegments() {
+        partition.deletions().consumed().deleteSegments();
+    }
+
+    /// An upload has found a corrupt batch: has the log verified, and repaired if it has other replicas.
+    public void onCorruptBatch(long offset, IOException cause) {
+        partition.reader().onCorruptBatch(offset, cause);
+    }
+
+    /// Searches the store; see [RemoteReader#findByTime].
+    public Promise<TimeResult> findByTime(long timestampMs, OffsetRange offsets) {
+        var reader = replication.remoteReader();
+        return reader == null
+                ? Promise.completed(TimeResult.UNAVAILABLE)
+                : reader.findByTime(partition, timestampMs, offsets);
+    }
+
+    /// Null if this node has no object store.
+    @Nullable
+    RemoteReader remoteReader() {
+        return replication.remoteReader();
+    }
+}

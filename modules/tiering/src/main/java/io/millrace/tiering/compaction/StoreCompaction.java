@@ -1,0 +1,266 @@
+package io.millrace.tiering.compaction;
+
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
+import io.millrace.log.compaction.BatchCleaner;
+import io.millrace.log.compaction.OffsetMap;
+import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.model.Promise;
+import io.millrace.replica.Partition;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.format.ChunkLocation;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.Page;
+import io.millrace.tiering.format.RemoteObject;
+import io.millrace.tiering.read.Downloads;
+import io.millrace.tiering.write.Leadership;
+import io.millrace.tiering.write.ManifestChange;
+import io.millrace.tiering.write.WriteContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One compaction of a partition's objects: collects the keys of the dirty objects, rewrites all objects up to
+/// there, merging small ones, and commits them in place of the old objects. Uploads go on meanwhile; nothing else
+/// may change the manifest.
+///
+/// As on a disk, the active segment is not compacted. Local records before the compacted end are not read any
+/// more, because they could be values whose tombstones are gone.
+public final class StoreCompaction {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreCompaction.class);
+    private static final int MAX_DOWNLOAD_ATTEMPTS = 6;
+
+    private final WriteContext context;
+    private final StoreAccess access;
+    private final Leadership leadership;
+    private final ManifestSummary summary;
+    private final LogConfig config;
+    private final ManifestChange change;
+    private final Backlog backlog;
+    private final long nowMs;
+
+    private @Nullable CompactedObject output;
+    private long cleanedEnd;
+    /// The end of the objects that have been looked at in the current pass.
+    private long passedEnd;
+    private long dirtyBytes;
+    private long dirtySinceMs = ManifestSummary.NEVER;
+
+    public StoreCompaction(WriteContext context, Leadership leadership, Partition partition, ManifestSummary summary) {
+        this.context = context;
+        this.access = context.access();
+        this.leadership = leadership;
+        this.summary = summary;
+        this.config = partition.tiers().logConfig();
+        this.change = new ManifestChange(context, leadership);
+        this.nowMs = access.time().nowMs();
+        this.backlog =
+                new Backlog(config.compaction(), summary.compaction().end(), activeSegmentOffset(partition), nowMs);
+    }
+
+    /// Whether it is worth reading the manifest to find out.
+    public static boolean mayBeDue(StoreAccess access, Partition partition, ManifestSummary summary) {
+        if (!isCompacted(partition) || !partition.takesRecords()) return false;
+        var config = partition.tiers().logConfig().compaction();
+        var progress = summary.compaction();
+        long nowMs = access.time().nowMs();
+        boolean isOverdue =
+                progress.dirtySinceMs() != ManifestSummary.NEVER && nowMs - progress.dirtySinceMs() > config.maxLagMs();
+        boolean isDirty = activeSegmentOffset(partition) > progress.end()
+                && (isOverdue || Backlog.isDirtyEnough(config, progress.dirtyBytes(), summary.bytes()));
+        return (isDirty || progress.purgeMs() <= nowMs) && serverValues(access).get(ServerSettings.CLEANER);
+    }
+
+    private static boolean isCompacted(Partition partition) {
+        var tiers = partition.tiers();
+        return tiers.logConfig().compaction().isEnabled()
+                && tiers.isEnabled()
+                && !tiers.settings().isCopyDisabled();
+    }
+
+    private static long activeSegmentOffset(Partition partition) {
+        return partition
+                .tiers()
+                .local()
+                .segmentAt(partition.logEndOffset())
+                .offsets()
+                .first();
+    }
+
+    private static ConfigValues serverValues(StoreAccess access) {
+        return access.context().serverValues().apply(access.image());
+    }
+
+    /// Writes the compacted objects.
+    ///
+    /// @return false if no compaction is due
+    public Promise<StoreResult<Boolean>> rewrite() {
+        var rewritten = StoreResult.then(context.manifests().load(leadership.id(), summary.manifest()), manifest -> {
+            var measured = forEachObject(manifest.pages(), () -> !backlog.isComplete(), object -> {
+                backlog.add(object);
+                return Steps.done();
+            });
+            return StoreResult.then(
+                    measured, _ -> backlog.isDue() ? rewrite(manifest) : Promise.completed(StoreResult.of(false)));
+        });
+        rewritten.thenAccept(_ -> closeOutput());
+        return rewritten;
+    }
+
+    private Promise<StoreResult<Boolean>> rewrite(Manifest manifest) {
+        var values = serverValues(access);
+        var codecs = access.context().codecs();
+        long firstDirty = summary.compaction().end();
+        // the other half of the memory for keys is left to the compactions of local logs
+        var created = access.onFileThread(() -> StoreResult.of(new BatchCleaner(
+                config,
+                firstDirty,
+                new OffsetMap(
+                        values.get(ServerSettings.CLEANER_KEY_MAP_BYTES) / 2,
+                        values.get(ServerSettings.CLEANER_LOAD_FACTOR),
+                        Math.max(0, backlog.endOffset() - firstDirty)),
+                codecs.reader(),
+                codecs.filter())));
+        return StoreResult.then(
+                created, cleaner -> StoreResult.then(collectKeys(manifest, cleaner), _ -> clean(manifest, cleaner)));
+    }
+
+    private Promise<StoreResult<Boolean>> collectKeys(Manifest manifest, BatchCleaner cleaner) {
+        long firstDirty = cleaner.cleanedEnd();
+        BooleanSupplier isOpen = () -> !cleaner.isFull() && cleaner.cleanedEnd() < backlog.endOffset();
+        return forEachObject(manifest.pagesFrom(firstDirty), isOpen, object -> {
+            var dirty = object.locations().stream()
+                    .filter(location -> location.chunk().endOffset() > firstDirty)
+                    .toList();
+            return Steps.forEach(
+                            dirty,
+                            () -> !cleaner.isFull(),
+                            location -> download(location, 1, content -> {
+                                var isAborted = content.isAborted();
+                                for (var batch : content.batches()) cleaner.collectKeys(batch, isAborted.test(batch));
+                                return true;
+                            }))
+                    .map(result -> result.map(_ -> {
+                        cleaner.skipTo(object.offsets().end());
+                        return true;
+                    }));
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> clean(Manifest manifest, BatchCleaner cleaner) {
+        cleanedEnd = cleaner.cleanedEnd();
+        passedEnd = summary.offsets().first();
+        var cleaned = forEachObject(manifest.pages(), () -> passedEnd < cleanedEnd, object -> {
+            passedEnd = object.offsets().end();
+            if (passedEnd > cleanedEnd) addDirty(object);
+            if (object.isLost()) return StoreResult.then(finishOutput(), _ -> change.append(object));
+            boolean fits = output == null
+                    || output.recordBytes() == 0
+                    || output.recordBytes() + object.recordBytes()
+                            <= access.config().sizes().objectBytes();
+            return StoreResult.then(fits ? Steps.done() : finishOutput(), _ -> clean(object, cleaner));
+        });
+        return StoreResult.then(cleaned, _ -> finishOutput());
+    }
+
+    private Promise<StoreResult<Boolean>> clean(RemoteObject object, BatchCleaner cleaner) {
+        var open = compacting();
+        if (open.isEmpty()) return Promise.completed(ManifestChange.interrupted());
+        if (output == null) output = new CompactedObject(access, open.get(), cleaner, nowMs);
+        var target = output;
+        target.addSource(object);
+        var locations = object.locations();
+        boolean isLastObject = passedEnd >= cleanedEnd;
+        return Steps.forEach(
+                locations,
+                location -> download(
+                        location,
+                        1,
+                        content -> target.add(content, isLastObject && location.equals(locations.getLast()))));
+    }
+
+    private Promise<StoreResult<Boolean>> finishOutput() {
+        if (output == null) return Steps.done();
+        var finished = output.finish(change);
+        finished.thenAccept(_ -> closeOutput());
+        return finished;
+    }
+
+    private void closeOutput() {
+        if (output != null) output.close();
+        output = null;
+    }
+
+    /// A compaction may take hours, so it does not end with the first request that fails.
+    private Promise<StoreResult<Boolean>> download(ChunkLocation location, int attempt, Downloads.Use<Boolean> use) {
+        if (compacting().isEmpty()) return Promise.completed(ManifestChange.interrupted());
+        var isUsed = new AtomicBoolean();
+        return context.downloads()
+                .download(leadership.id(), location, content -> {
+                    isUsed.set(true);
+                    return use.apply(content);
+                })
+                .flatMap(result -> isUsed.get() || attempt == MAX_DOWNLOAD_ATTEMPTS
+                        ? Promise.completed(result)
+                        : access.after(access.backoffNs(attempt)).flatMap(_ -> download(location, attempt + 1, use)));
+    }
+
+    /// Commits the compacted objects, followed by the other objects of the current manifest.
+    public Promise<StoreResult<Boolean>> commit() {
+        var before = leadership.remote();
+        var current = before.objects();
+        if (current == null) return Promise.completed(ManifestChange.interrupted());
+        var listed = StoreResult.then(context.manifests().load(leadership.id(), current.manifest()), manifest -> {
+            manifest.pages().forEach(change::drop);
+            return forEachObject(manifest.pagesFrom(passedEnd), () -> true, object -> {
+                if (object.offsets().first() < passedEnd) return Steps.done();
+                addDirty(object);
+                return change.append(object);
+            });
+        });
+        return StoreResult.then(listed, _ -> {
+                    var progress =
+                            new ManifestSummary.Compaction(cleanedEnd, dirtyBytes, dirtySinceMs, ManifestSummary.NEVER);
+                    return change.commit(
+                            before, new ManifestChange.Outcome(0, current.lastEpoch(), progress), this::compacting);
+                })
+                .map(result -> result.map(_ -> {
+                    compacting()
+                            .ifPresent(partition -> LOG.info(
+                                    "compacted {} in the object store up to offset {}: {} bytes of {} remain",
+                                    partition,
+                                    cleanedEnd,
+                                    leadership.remote().bytes(),
+                                    current.bytes()));
+                    return true;
+                }));
+    }
+
+    private void addDirty(RemoteObject object) {
+        dirtyBytes += object.recordBytes();
+        dirtySinceMs = Math.min(dirtySinceMs, object.times().firstAppendMs());
+    }
+
+    /// The compaction has ended, with or without a commit.
+    public void close() {
+        change.close();
+    }
+
+    private Optional<Partition> compacting() {
+        return leadership.partition().filter(StoreCompaction::isCompacted);
+    }
+
+    private Promise<StoreResult<Boolean>> forEachObject(
+            List<Page> pages, BooleanSupplier condition, Function<RemoteObject, Promise<StoreResult<Boolean>>> step) {
+        return context.manifests().forEachObject(leadership.id(), pages, condition, step);
+    }
+}

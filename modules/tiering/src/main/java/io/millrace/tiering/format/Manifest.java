@@ -1,0 +1,53 @@
+package io.millrace.tiering.format;
+
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/// Lists the objects of a partition, without gap or overlap. Immutable, also in the store.
+///
+/// The first and the last page are inline, because retention and uploads change them. The pages in between are
+/// written once, so a change costs the same however many objects there are.
+///
+/// @param pages in order, at least one
+public record Manifest(List<Page> pages) {
+
+    public Manifest {
+        pages = List.copyOf(pages);
+        if (pages.isEmpty() || !(pages.getFirst() instanceof Page.Inline) || !(pages.getLast() instanceof Page.Inline))
+            throw new IllegalArgumentException("a manifest must begin and end with an inline page");
+    }
+
+    /// @throws IllegalArgumentException if the pages have a gap or an overlap
+    public Totals totals() {
+        return pages.stream().map(Page::totals).reduce(Totals::followedBy).orElseThrow();
+    }
+
+    public RemoteObject firstObject() {
+        return ((Page.Inline) pages.getFirst()).objects().getFirst();
+    }
+
+    public RemoteObject lastObject() {
+        return ((Page.Inline) pages.getLast()).objects().getLast();
+    }
+
+    /// The pages with offsets from `offset` on.
+    public List<Page> pagesFrom(long offset) {
+        return from(pages, offset, page -> page.totals().offsets().end());
+    }
+
+    /// The objects of a page with offsets from `offset` on.
+    public static List<RemoteObject> objectsFrom(List<RemoteObject> objects, long offset) {
+        return from(objects, offset, object -> object.offsets().end());
+    }
+
+    private static <T> List<T> from(List<T> items, long offset, ToLongFunction<T> endOffset) {
+        int low = 0;
+        int high = items.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (endOffset.applyAsLong(items.get(middle)) <= offset) low = middle + 1;
+            else high = middle;
+        }
+        return items.subList(low, items.size());
+    }
+}

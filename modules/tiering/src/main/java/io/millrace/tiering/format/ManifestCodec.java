@@ -1,0 +1,112 @@
+package io.millrace.tiering.format;
+
+import io.millrace.metadata.image.FieldReader;
+import io.millrace.metadata.image.FieldWriter;
+import io.millrace.metadata.image.ObjectRef;
+import io.millrace.metadata.image.RemoteLogCodec;
+import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Function;
+
+/// Encodes manifests and their stored pages. The layout of a version never changes.
+public final class ManifestCodec {
+
+    private static final VersionedMessage ENVELOPE = new VersionedMessage("a manifest in the object store", 1);
+    private static final int MANIFEST = 1;
+    private static final int PAGE = 2;
+
+    private ManifestCodec() {}
+
+    public static byte[] encode(Manifest manifest) {
+        var out = new FieldWriter();
+        out.list(manifest.pages(), page -> write(page, out));
+        return ENVELOPE.encode(MANIFEST, out);
+    }
+
+    public static byte[] encodePage(List<RemoteObject> objects) {
+        var out = new FieldWriter();
+        out.list(objects, object -> write(object, out));
+        return ENVELOPE.encode(PAGE, out);
+    }
+
+    /// @param ref what the bytes must be
+    public static StoreResult<Manifest> decode(ByteBuffer bytes, ObjectRef ref) {
+        return decode(bytes, ref, MANIFEST, in -> new Manifest(in.list(() -> page(in))));
+    }
+
+    /// @param ref what the bytes must be
+    public static StoreResult<List<RemoteObject>> decodePage(ByteBuffer bytes, ObjectRef ref) {
+        return decode(bytes, ref, PAGE, in -> List.copyOf(in.list(() -> object(in))));
+    }
+
+    private static <T> StoreResult<T> decode(
+            ByteBuffer bytes, ObjectRef ref, int expectedType, Function<FieldReader, T> reader) {
+        if (bytes.remaining() != ref.sizeBytes() || ChunkContent.crc(bytes) != ref.crc())
+            return StoreResult.failed(StoreFailure.Kind.INVALID, "a manifest has a wrong checksum");
+        try {
+            return StoreResult.of(ENVELOPE.decode(bytes, (type, in) -> {
+                if (type != expectedType) throw ENVELOPE.unknownTypeError(type);
+                return reader.apply(in);
+            }));
+        } catch (UnreadableRecordException e) {
+            return StoreResult.failed(StoreFailure.Kind.INVALID, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static void write(Page page, FieldWriter out) {
+        out.flag(page instanceof Page.Inline);
+        switch (page) {
+            case Page.Inline inline -> out.list(inline.objects(), object -> write(object, out));
+            case Page.Stored(var ref, var totals) -> {
+                RemoteLogCodec.write(ref, out);
+                RemoteLogCodec.write(totals.offsets(), out);
+                out.number(totals.objectCount());
+                out.number(totals.bytes());
+                out.number(totals.maxTimestampMs());
+                out.number(totals.purgeMs());
+            }
+        }
+    }
+
+    private static Page page(FieldReader in) {
+        if (in.flag()) return Page.Inline.of(in.list(() -> object(in)));
+        return new Page.Stored(
+                RemoteLogCodec.ref(in),
+                new Totals(
+                        RemoteLogCodec.offsets(in),
+                        in.longNumber(),
+                        in.longNumber(),
+                        in.longNumber(),
+                        in.longNumber()));
+    }
+
+    private static void write(RemoteObject object, FieldWriter out) {
+        RemoteLogCodec.write(object.id(), out);
+        RemoteLogCodec.write(object.offsets(), out);
+        out.number(object.times().firstAppendMs());
+        out.number(object.times().lastAppendMs());
+        out.number(object.times().purgeMs());
+        out.flag(object.isLost());
+        out.list(object.chunks(), chunk -> {
+            out.number(chunk.endOffset());
+            out.count(chunk.recordBytes());
+            out.count(chunk.abortedCount());
+            out.number(chunk.crc());
+            out.number(chunk.maxTimestampMs());
+        });
+    }
+
+    private static RemoteObject object(FieldReader in) {
+        return new RemoteObject(
+                RemoteLogCodec.id(in),
+                RemoteLogCodec.offsets(in),
+                new RemoteObject.Times(in.longNumber(), in.longNumber(), in.longNumber()),
+                in.flag(),
+                in.list(() -> new Chunk(
+                        in.longNumber(), in.unsignedNumber(), in.unsignedNumber(), in.number(), in.longNumber())));
+    }
+}

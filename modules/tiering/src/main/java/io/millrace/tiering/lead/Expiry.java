@@ -1,0 +1,102 @@
+package io.millrace.tiering.lead;
+
+import io.millrace.log.config.LogConfig;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.Promise;
+import io.millrace.replica.Partition;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.format.Page;
+import io.millrace.tiering.write.Leadership;
+import io.millrace.tiering.write.ManifestChange;
+import io.millrace.tiering.write.WriteContext;
+import java.util.List;
+
+/// Applies `retention.ms` and `retention.bytes` to the objects of a partition, and drops the objects before its
+/// start offset. The start offset advances in the same commit, so it never names a deleted object.
+final class Expiry {
+
+    /// The rest is left to the next run, so that the list of garbage stays short.
+    private static final int MAX_DROPPED_PAGES = 16;
+
+    private final WriteContext context;
+    private final Leadership leadership;
+    private final ManifestChange change;
+    private final RemoteLog before;
+    private final ManifestSummary summary;
+    private final LogConfig config;
+    private final long nowMs;
+
+    /// The size of the partition in both tiers, where no record counts twice.
+    private long remainingBytes;
+    private long droppedEnd;
+    private int pageCount;
+    private boolean hasKeptObject;
+
+    Expiry(WriteContext context, Leadership leadership, Partition partition, ManifestSummary summary) {
+        this.context = context;
+        this.leadership = leadership;
+        this.change = new ManifestChange(context, leadership);
+        this.before = leadership.remote();
+        this.summary = summary;
+        this.config = partition.tiers().logConfig();
+        this.nowMs = context.access().time().nowMs();
+        this.remainingBytes = totalBytes(partition, summary);
+    }
+
+    /// Whether the first object is to be dropped. Needs no manifest.
+    static boolean isDue(Partition partition, ManifestSummary summary, long nowMs) {
+        return summary.oldest().endOffset() <= partition.logStartOffset()
+                || hasExpired(summary.oldest(), partition.tiers().logConfig(), totalBytes(partition, summary), nowMs);
+    }
+
+    private static long totalBytes(Partition partition, ManifestSummary summary) {
+        return summary.bytes()
+                + partition.tiers().local().bytesFrom(summary.offsets().end());
+    }
+
+    private static boolean hasExpired(ManifestSummary.Oldest object, LogConfig config, long totalBytes, long nowMs) {
+        if (!config.deletesOldSegments()) return false;
+        return (config.retentionMs() >= 0 && nowMs - object.appendedMs() > config.retentionMs())
+                || (config.retentionBytes() >= 0 && totalBytes - object.bytes() >= config.retentionBytes());
+    }
+
+    /// Commits nothing if the settings have changed meanwhile.
+    Promise<StoreResult<Boolean>> run() {
+        var listed = StoreResult.then(context.manifests().load(leadership.id(), summary.manifest()), manifest -> {
+            var pages = manifest.pages();
+            return StoreResult.then(
+                    Steps.forEach(pages, () -> !hasKeptObject, this::trim),
+                    _ -> change.keep(pages.subList(pageCount, pages.size())));
+        });
+        var committed = StoreResult.then(
+                listed,
+                _ -> change.commit(
+                        before,
+                        new ManifestChange.Outcome(droppedEnd, summary.lastEpoch(), summary.compaction()),
+                        () -> leadership
+                                .partition()
+                                .filter(partition ->
+                                        partition.tiers().logConfig().equals(config))));
+        committed.thenAccept(_ -> change.close());
+        return committed;
+    }
+
+    private Promise<StoreResult<Boolean>> trim(Page page) {
+        pageCount++;
+        change.drop(page);
+        return context.manifests().forEachObject(leadership.id(), List.of(page), () -> true, object -> {
+            var oldest = new ManifestSummary.Oldest(
+                    object.offsets().end(), object.recordBytes(), object.times().lastAppendMs());
+            boolean mayGo =
+                    oldest.endOffset() <= before.startOffset() || hasExpired(oldest, config, remainingBytes, nowMs);
+            hasKeptObject |= !mayGo || pageCount > MAX_DROPPED_PAGES;
+            if (hasKeptObject) return change.append(object);
+            change.drop(object);
+            remainingBytes -= oldest.bytes();
+            droppedEnd = oldest.endOffset();
+            return Steps.done();
+        });
+    }
+}

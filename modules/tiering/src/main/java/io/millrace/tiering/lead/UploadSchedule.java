@@ -1,0 +1,90 @@
+package io.millrace.tiering.lead;
+
+import io.millrace.log.SegmentSpan;
+import io.millrace.replica.Partition;
+import io.millrace.tiering.access.TieringConfig;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Decides when a partition's records are uploaded: a closed segment as soon as `remote.copy.lag.*` allows, and
+/// other records when they have waited so long that `object.store.max.loss.ms` is at stake.
+final class UploadSchedule {
+
+    private final TieringConfig config;
+
+    /// Records that were committed by then have been uploaded; null if no such time is known.
+    private @Nullable Long coveredNs;
+
+    UploadSchedule(TieringConfig config) {
+        this.config = config;
+    }
+
+    /// The first offset that is not in the store.
+    static long nextOffset(Partition partition) {
+        return Math.max(
+                partition.tiers().remote().endOffset(), partition.tiers().localStartOffset());
+    }
+
+    static boolean isCopying(Partition partition) {
+        return partition.tiers().isEnabled() && !partition.tiers().settings().isCopyDisabled();
+    }
+
+    /// @param needsSpace whether the disk is filling up
+    boolean isDue(Partition partition, long nowNs, boolean needsSpace) {
+        if (!isCopying(partition)) return false;
+        long offset = nextOffset(partition);
+        if (offset >= partition.logEndOffset()) coveredNs = nowNs;
+        if (offset >= partition.lastStableOffset()) return false;
+        var segment = partition.tiers().local().segmentAt(offset);
+        boolean isComplete = segment.isClosed() && segment.offsets().end() <= partition.lastStableOffset();
+        if (isComplete && (needsSpace || hasLagged(partition, segment, nowNs))) return true;
+        return overdueMs(partition, segment, nowNs) >= 0 || hasExpiredLocally(partition, segment, nowNs);
+    }
+
+    /// Whether a closed segment has waited for as long, or for as many bytes, as the topic wants.
+    static boolean hasLagged(Partition partition, SegmentSpan segment, long nowNs) {
+        var settings = partition.tiers().settings();
+        if (settings.copyLagMs() < 0 && settings.copyLagBytes() < 0) return true;
+        return (settings.copyLagMs() >= 0 && ageMs(segment.lastAppendNs(), nowNs) >= settings.copyLagMs())
+                || (settings.copyLagBytes() >= 0
+                        && partition.tiers().local().bytesFrom(segment.offsets().end()) >= settings.copyLagBytes());
+    }
+
+    /// A segment that nobody appends to would otherwise stay on the disk until its records are overdue.
+    private boolean hasExpiredLocally(Partition partition, SegmentSpan segment, long nowNs) {
+        long retentionMs = partition.tiers().settings().localRetentionMs();
+        return retentionMs >= 0
+                && ageMs(segment.lastAppendNs(), nowNs)
+                        > Math.max(retentionMs, config.tick().toMillis());
+    }
+
+    /// A lag that the topic asks for comes before the limit on losses.
+    private long overdueMs(Partition partition, SegmentSpan segment, long nowNs) {
+        return waitedMs(segment, nowNs)
+                - Math.max(
+                        config.uploadWait().toMillis(),
+                        partition.tiers().settings().copyLagMs());
+    }
+
+    private long waitedMs(SegmentSpan segment, long nowNs) {
+        long ageMs = ageMs(segment.firstAppendNs(), nowNs);
+        return coveredNs == null ? ageMs : Math.min(ageMs, ageMs(coveredNs, nowNs));
+    }
+
+    /// For how long the oldest record that is not in the store has waited, beyond `remote.copy.lag.ms`.
+    long lagMs(Partition partition, long nowNs) {
+        long offset = nextOffset(partition);
+        if (!isCopying(partition) || offset >= partition.highWatermark()) return 0;
+        long waitedMs = waitedMs(partition.tiers().local().segmentAt(offset), nowNs);
+        return Math.max(0, waitedMs - Math.max(0, partition.tiers().settings().copyLagMs()));
+    }
+
+    /// An upload that began at `startedNs` has got as far as the last stable offset was then.
+    void onCaughtUp(long startedNs) {
+        coveredNs = startedNs;
+    }
+
+    private static long ageMs(long thenNs, long nowNs) {
+        return TimeUnit.NANOSECONDS.toMillis(nowNs - thenNs);
+    }
+}

@@ -1,0 +1,120 @@
+package io.millrace.tiering.read;
+
+import io.millrace.disk.DiskFile;
+import io.millrace.disk.FileSlice;
+import io.millrace.disk.PinnedFile;
+import io.millrace.log.index.AbortedTransaction;
+import io.millrace.log.index.BatchPosition;
+import io.millrace.log.read.LogSlice;
+import io.millrace.log.segment.BatchCursor;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.replica.RemoteReader;
+import io.millrace.tiering.access.ScratchFiles;
+import io.millrace.tiering.format.Chunk;
+import io.millrace.tiering.format.ChunkContent;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The batches of a chunk in a file without a name, from which they are sent like those of a segment. The file has
+/// just been written or read, so reading it does not wait for the disk.
+final class CachedChunk {
+
+    /// About so many bytes lie between two batches whose positions are kept.
+    private static final int MARK_SPACING_BYTES = 4 << 10;
+
+    private final PinnedFile file;
+    private final Chunk chunk;
+    private final List<AbortedTransaction> aborted;
+    private final long[] markOffsets;
+    private final int[] markPositions;
+
+    private CachedChunk(
+            PinnedFile file, Chunk chunk, List<AbortedTransaction> aborted, long[] markOffsets, int[] markPositions) {
+        this.file = file;
+        this.chunk = chunk;
+        this.aborted = aborted;
+        this.markOffsets = markOffsets;
+        this.markPositions = markPositions;
+    }
+
+    /// Writes the batches to `file`, which it owns from then on. Blocks.
+    static CachedChunk write(Chunk chunk, ChunkContent content, DiskFile file) throws IOException {
+        var records = content.records();
+        var offsets = new long[chunk.recordBytes() / MARK_SPACING_BYTES + 1];
+        var positions = new int[offsets.length];
+        int count = 0;
+        for (int position = 0; position < records.limit(); ) {
+            var batch = new RecordBatch(records, position);
+            if (count == 0 || position - positions[count - 1] >= MARK_SPACING_BYTES) {
+                offsets[count] = batch.baseOffset();
+                positions[count++] = position;
+            }
+            position += batch.sizeBytes();
+        }
+        var pinned = new PinnedFile(file);
+        try {
+            ScratchFiles.write(file, records, 0);
+        } catch (IOException e) {
+            pinned.unpin();
+            throw e;
+        }
+        return new CachedChunk(
+                pinned, chunk, content.aborted(), Arrays.copyOf(offsets, count), Arrays.copyOf(positions, count));
+    }
+
+    /// The batches from the request's first offset on, which is before the end of the chunk. Null if the first
+    /// batch does not fit, or may not be seen.
+    @Nullable
+    LogSlice slice(RemoteReader.Request request) throws IOException {
+        var offsets = request.offsets();
+        var first = find(offsets.first());
+        boolean isCut = offsets.end() < chunk.endOffset();
+        int available = (isCut ? find(offsets.end()).positionBytes() : chunk.recordBytes()) - first.positionBytes();
+        if (available <= 0 || (first.sizeBytes() > request.maxBytes() && !request.atLeastOneBatch())) return null;
+        int length = available <= request.maxBytes()
+                ? available
+                : Math.max(first.sizeBytes(), wholeBatchBytes(first, request.maxBytes()));
+        var transactions = request.isReadCommitted()
+                ? aborted.stream()
+                        .filter(entry -> entry.lastOffset() >= first.baseOffset())
+                        .toList()
+                : List.<AbortedTransaction>of();
+        boolean endsEarly = length == available && chunk.endOffset() < offsets.end();
+        return new LogSlice(
+                first.baseOffset(), transactions, new FileSlice(file, first.positionBytes(), length), endsEarly, null);
+    }
+
+    /// Up to the last mark within `maxBytes`, so that no bytes are sent in vain; `maxBytes` if that leaves little.
+    private int wholeBatchBytes(BatchPosition first, int maxBytes) {
+        int found = Arrays.binarySearch(markPositions, first.positionBytes() + maxBytes);
+        int length = markPositions[found >= 0 ? found : -found - 2] - first.positionBytes();
+        return length >= maxBytes / 2 ? length : maxBytes;
+    }
+
+    /// The first batch that ends after `offset`.
+    private BatchPosition find(long offset) throws IOException {
+        int found = Arrays.binarySearch(markOffsets, offset);
+        int mark = found >= 0 ? found : Math.max(0, -found - 2);
+        var cursor = BatchCursor.headers(file.file(), markPositions[mark], chunk.recordBytes(), markOffsets[mark]);
+        while (cursor.next()) {
+            var batch = cursor.header();
+            if (batch.endOffset() > offset)
+                return new BatchPosition(
+                        batch.baseOffset(), batch.endOffset(), (int) cursor.positionBytes(), batch.sizeBytes());
+        }
+        throw new IOException(
+                "a downloaded chunk has no batch after offset %d: %s".formatted(offset, cursor.problem()));
+    }
+
+    /// Whether a slice of this chunk reaches its end.
+    boolean endsWith(LogSlice slice) {
+        return slice.fileSlice().positionBytes() + slice.fileSlice().remainingBytes() == chunk.recordBytes();
+    }
+
+    /// The file is closed when the slices that are being sent have been released too.
+    void release() {
+        file.unpin();
+    }
+}

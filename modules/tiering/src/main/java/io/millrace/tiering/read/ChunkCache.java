@@ -1,0 +1,148 @@
+package io.millrace.tiering.read;
+
+import io.millrace.log.read.LogSlice;
+import io.millrace.replica.RemoteReader;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.format.ChunkLocation;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The downloaded chunks of one event loop, within its share of `object.store.cache.bytes`.
+///
+/// A chunk that a reader is still reading, or has not begun yet, is not evicted for another chunk. So every
+/// download is of use, however small the cache is; other readers wait. Nothing is kept for long, or over a
+/// restart.
+final class ChunkCache {
+
+    /// A chunk that has not been read for this long is not being read.
+    private static final long IN_USE_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /// Less than the kernel waits before it writes a file to the disk.
+    private static final long KEEP_NS = TimeUnit.SECONDS.toNanos(20);
+
+    /// A small chunk counts as this part of a full chunk, which limits the number of open files.
+    private static final int SMALLEST_PART = 4;
+
+    private static final class Entry {
+
+        private final CachedChunk chunk;
+        private long usedNs;
+        private boolean isFinished;
+
+        Entry(CachedChunk chunk, long nowNs) {
+            this.chunk = chunk;
+            this.usedNs = nowNs;
+        }
+    }
+
+    private final StoreAccess access;
+    private final long maxBytes;
+    private final LinkedHashMap<ChunkLocation, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+    /// Includes what is reserved for downloads. Written by the loop, read by the thread that collects metrics.
+    private volatile long usedBytes;
+
+    /// @param maxBytes a single chunk may exceed it
+    ChunkCache(StoreAccess access, long maxBytes) {
+        this.access = access;
+        this.maxBytes = maxBytes;
+    }
+
+    boolean contains(ChunkLocation location) {
+        return entries.containsKey(location);
+    }
+
+    /// See [CachedChunk#slice]; the cache must contain the chunk. A chunk that cannot be read is removed.
+    @Nullable
+    LogSlice read(ChunkLocation location, RemoteReader.Request request) throws IOException {
+        var entry = Objects.requireNonNull(entries.get(location));
+        try {
+            var slice = entry.chunk.slice(request);
+            entry.usedNs = access.nowNs();
+            if (slice != null) entry.isFinished = entry.chunk.endsWith(slice);
+            return slice;
+        } catch (IOException e) {
+            entries.remove(location);
+            evict(location, entry);
+            throw e;
+        }
+    }
+
+    /// Makes room for a chunk. Then either [#add] or [#cancel] has to follow.
+    ///
+    /// @param isReadAhead no reader waits for the chunk, so half of the cache is left to other chunks
+    /// @return false if there is no room now
+    boolean reserve(ChunkLocation location, boolean isReadAhead) {
+        long bytes = weight(location);
+        long nowNs = access.nowNs();
+        if (isReadAhead && bytesInUse(nowNs) + bytes > maxBytes / 2) return false;
+        for (var all = entries.entrySet().iterator(); usedBytes + bytes > maxBytes && all.hasNext(); ) {
+            var oldest = all.next();
+            if (isInUse(oldest.getValue(), nowNs)) continue;
+            all.remove();
+            evict(oldest.getKey(), oldest.getValue());
+        }
+        if (usedBytes > 0 && usedBytes + bytes > maxBytes) return false;
+        count(bytes);
+        return true;
+    }
+
+    private long bytesInUse(long nowNs) {
+        long bytes = usedBytes;
+        for (var entry : entries.entrySet()) if (!isInUse(entry.getValue(), nowNs)) bytes -= weight(entry.getKey());
+        return bytes;
+    }
+
+    private static boolean isInUse(Entry entry, long nowNs) {
+        return !entry.isFinished && nowNs - entry.usedNs < IN_USE_NS;
+    }
+
+    void add(ChunkLocation location, CachedChunk chunk) {
+        entries.put(location, new Entry(chunk, access.nowNs()));
+    }
+
+    void cancel(ChunkLocation location) {
+        count(-weight(location));
+    }
+
+    /// Evicts the chunks that have not been read for a while.
+    void expire() {
+        long nowNs = access.nowNs();
+        evictIf(entry -> nowNs - entry.usedNs >= KEEP_NS);
+    }
+
+    void clear() {
+        evictIf(_ -> true);
+    }
+
+    private void evictIf(Predicate<Entry> condition) {
+        entries.entrySet().removeIf(entry -> {
+            boolean isEvicted = condition.test(entry.getValue());
+            if (isEvicted) evict(entry.getKey(), entry.getValue());
+            return isEvicted;
+        });
+    }
+
+    private void evict(ChunkLocation location, Entry entry) {
+        entry.chunk.release();
+        count(-weight(location));
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the loop writes
+    private void count(long bytes) {
+        usedBytes += bytes;
+    }
+
+    private long weight(ChunkLocation location) {
+        return Math.max(location.chunk().sizeBytes(), access.config().sizes().chunkBytes() / SMALLEST_PART);
+    }
+
+    /// Any thread.
+    long usedBytes() {
+        return usedBytes;
+    }
+}

@@ -1,0 +1,125 @@
+package io.millrace.tiering.read;
+
+import io.millrace.metadata.image.ObjectRef;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Permits;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.ManifestCodec;
+import io.millrace.tiering.format.Page;
+import io.millrace.tiering.format.RemoteObject;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Loads manifests and their pages, and keeps the most recently used in memory. Belongs to one event loop.
+public final class Manifests {
+
+    /// How many pages, objects and chunks all loops together keep in their lists: about 10 MB.
+    private static final int MAX_ENTRIES = 64_000;
+
+    /// So many manifests and pages are kept whatever their size: a read needs some of them at the same time.
+    private static final int MIN_KEPT = 8;
+
+    private static final int MAX_DOWNLOADS = 16;
+
+    /// A manifest, or a stored page as a manifest with that page alone.
+    private record Kept(Manifest manifest, int entries) {}
+
+    private final StoreAccess access;
+    private final int maxEntries;
+    private final Permits downloads = new Permits(MAX_DOWNLOADS);
+    private final LinkedHashMap<ObjectRef, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
+    private long entries;
+
+    /// @param loopCount the number of event loops
+    public Manifests(StoreAccess access, int loopCount) {
+        this.access = access;
+        this.maxEntries = MAX_ENTRIES / loopCount;
+    }
+
+    /// Null if it is not in memory.
+    public @Nullable Manifest find(ObjectRef ref) {
+        var found = kept.get(ref);
+        return found == null ? null : found.manifest();
+    }
+
+    /// The objects of a page; null if they are not in memory.
+    public @Nullable List<RemoteObject> find(Page page) {
+        return switch (page) {
+            case Page.Inline inline -> inline.objects();
+            case Page.Stored stored -> {
+                var wrapped = find(stored.ref());
+                yield wrapped == null ? null : find(wrapped.pages().getFirst());
+            }
+        };
+    }
+
+    public Promise<StoreResult<Manifest>> load(PartitionId partition, ObjectRef ref) {
+        var known = find(ref);
+        if (known != null) return Promise.completed(StoreResult.of(known));
+        return download(partition, ref, ObjectKeys.Kind.MANIFEST)
+                .map(result -> result.flatMap(bytes -> ManifestCodec.decode(bytes, ref))
+                        .map(manifest -> {
+                            keep(ref, manifest);
+                            return manifest;
+                        }));
+    }
+
+    public Promise<StoreResult<List<RemoteObject>>> load(PartitionId partition, Page page) {
+        var known = find(page);
+        if (known != null) return Promise.completed(StoreResult.of(known));
+        var ref = ((Page.Stored) page).ref();
+        return download(partition, ref, ObjectKeys.Kind.PAGE)
+                .map(result -> result.flatMap(bytes -> ManifestCodec.decodePage(bytes, ref))
+                        .map(objects -> {
+                            keep(ref, new Manifest(List.of(new Page.Inline(objects, page.totals()))));
+                            return objects;
+                        }));
+    }
+
+    /// Passes the objects of `pages` to `step`, in order, as long as `condition` holds.
+    public Promise<StoreResult<Boolean>> forEachObject(
+            PartitionId partition,
+            List<Page> pages,
+            BooleanSupplier condition,
+            Function<RemoteObject, Promise<StoreResult<Boolean>>> step) {
+        return Steps.forEach(
+                pages,
+                condition,
+                page -> StoreResult.then(load(partition, page), objects -> Steps.forEach(objects, condition, step)));
+    }
+
+    private Promise<StoreResult<ByteBuffer>> download(PartitionId partition, ObjectRef ref, ObjectKeys.Kind kind) {
+        return downloads.run(
+                1,
+                () -> access.store().get(ObjectKeys.of(partition, ref.id(), kind), 0, ref.sizeBytes(), access.loop()));
+    }
+
+    /// Keeps a manifest, such as one that this node has just written.
+    public void keep(ObjectRef ref, Manifest manifest) {
+        forget(ref);
+        int count = manifest.pages().size();
+        for (var page : manifest.pages()) {
+            if (page instanceof Page.Inline inline)
+                for (var object : inline.objects()) count += 1 + object.chunks().size();
+        }
+        kept.put(ref, new Kept(manifest, count));
+        entries += count;
+        while (entries > maxEntries && kept.size() > MIN_KEPT)
+            entries -= kept.pollFirstEntry().getValue().entries();
+    }
+
+    /// A manifest has been replaced.
+    public void forget(ObjectRef ref) {
+        var removed = kept.remove(ref);
+        if (removed != null) entries -= removed.entries();
+    }
+}

@@ -1,0 +1,173 @@
+package io.millrace.tiering.read;
+
+import io.millrace.model.OffsetRange;
+import io.millrace.model.Promise;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.replica.LoadOutcome;
+import io.millrace.replica.Partition;
+import io.millrace.replica.ReadResult;
+import io.millrace.replica.RemoteReader;
+import io.millrace.replica.TimeResult;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.format.ChunkLocation;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.Page;
+import io.millrace.wire.Request;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves reads of the records that only the object store has, for the partitions of one event loop. A read
+/// returns batches from the cache, or says what it has begun to download: the manifest, a page of it, or a chunk.
+public final class StoreReader implements RemoteReader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StoreReader.class);
+
+    /// How many chunks are downloaded ahead of a reader that has come from the previous chunk.
+    private static final int READ_AHEAD_CHUNKS = 6;
+
+    private static final long SEARCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final StoreAccess access;
+    private final Manifests manifests;
+    private final Downloads downloads;
+    private final ChunkCache cache;
+    private final PendingLoads pending;
+
+    /// @param loopCount the number of event loops, which share the cache equally
+    public StoreReader(StoreAccess access, Manifests manifests, Downloads downloads, int loopCount) {
+        this.access = access;
+        this.manifests = manifests;
+        this.downloads = downloads;
+        this.cache = new ChunkCache(access, access.config().limits().cacheBytes() / loopCount);
+        this.pending = new PendingLoads(access);
+    }
+
+    @Override
+    public Result read(Partition partition, Request request) {
+        var summary = partition.tiers().remote().objects();
+        long offset = request.offsets().first();
+        if (summary == null || offset >= summary.offsets().end()) return new Result.End();
+        var ref = summary.manifest();
+        var manifest = manifests.find(ref);
+        if (manifest == null)
+            return missing(
+                    pending.await(partition, ref, () -> Optional.of(manifests.load(partition.id(), ref))), request);
+        for (var page : manifest.pagesFrom(offset)) {
+            var objects = manifests.find(page);
+            if (objects == null) return missing(awaitPage(partition, page), request);
+            for (var object : Manifest.objectsFrom(objects, offset)) {
+                if (object.isLost()) return new Result.Lost();
+                for (var location : object.locations())
+                    if (location.chunk().endOffset() > offset) return read(partition, manifest, location, request);
+            }
+        }
+        return new Result.End();
+    }
+
+    private Result read(Partition partition, Manifest manifest, ChunkLocation location, Request request) {
+        if (request.maxBytes() < RecordBatch.HEADER_BYTES && !request.atLeastOneBatch())
+            return new Result.Batches(null);
+        if (!cache.contains(location)) return missing(awaitChunk(partition, location, false), request);
+        try {
+            var slice = cache.read(location, request);
+            // a reader at the start of a chunk has probably read the chunk before it; others may only take a look
+            boolean isSequential = request.offsets().first() <= location.firstOffset();
+            if (slice != null && (isSequential || slice.endsEarly()))
+                readAhead(partition, manifest, location.chunk().endOffset());
+            return new Result.Batches(slice);
+        } catch (IOException e) {
+            LOG.warn("partition {}: a downloaded chunk cannot be read, and is downloaded again", partition, e);
+            return missing(Promise.completed(LoadOutcome.LATER), request);
+        }
+    }
+
+    private static Result missing(Promise<LoadOutcome> outcome, Request request) {
+        return new Result.Missing(new ReadResult.Download(outcome, request.maxBytes()));
+    }
+
+    private void readAhead(Partition partition, Manifest manifest, long offset) {
+        if (!partition.takesRecords()) return;
+        long localStart = partition.tiers().localStartOffset();
+        int count = 0;
+        for (var page : manifest.pagesFrom(offset)) {
+            var objects = manifests.find(page);
+            if (objects == null) {
+                if (!pending.contains(page)) awaitPage(partition, page);
+                return;
+            }
+            for (var object : Manifest.objectsFrom(objects, offset)) {
+                for (var location : object.locations()) {
+                    if (location.chunk().endOffset() <= offset) continue;
+                    if (location.firstOffset() >= localStart || count++ == READ_AHEAD_CHUNKS) return;
+                    if (cache.contains(location) || pending.contains(location)) continue;
+                    if (!downloads.hasRoomFor(location)) return;
+                    awaitChunk(partition, location, true);
+                }
+            }
+        }
+    }
+
+    private Promise<LoadOutcome> awaitPage(Partition partition, Page page) {
+        return pending.await(partition, page, () -> Optional.of(manifests.load(partition.id(), page)));
+    }
+
+    private Promise<LoadOutcome> awaitChunk(Partition partition, ChunkLocation location, boolean isReadAhead) {
+        return pending.await(
+                partition,
+                location,
+                () -> cache.reserve(location, isReadAhead)
+                        ? Optional.of(download(partition, location))
+                        : Optional.empty());
+    }
+
+    private Promise<StoreResult<CachedChunk>> download(Partition partition, ChunkLocation location) {
+        var file = access.scratchFiles().next(partition);
+        var download = downloads.download(
+                partition.id(), location, content -> CachedChunk.write(location.chunk(), content, file.create()));
+        download.thenAccept(result -> {
+            if (result instanceof StoreResult.Success<CachedChunk>(var chunk)) cache.add(location, chunk);
+            else cache.cancel(location);
+        });
+        return download;
+    }
+
+    @Override
+    public Promise<TimeResult> findByTime(Partition partition, long timestampMs, OffsetRange offsets) {
+        var summary = partition.tiers().remote().objects();
+        if (summary == null) return Promise.completed(TimeResult.NONE);
+        var search = new RemoteTimeSearch(
+                partition.id(),
+                timestampMs,
+                offsets,
+                manifests,
+                downloads,
+                access.context().codecs().reader());
+        var result = new Promise<TimeResult>();
+        var timeout = access.loop().schedule(SEARCH_TIMEOUT_NS, () -> result.complete(TimeResult.UNAVAILABLE));
+        search.run(summary.manifest(), () -> !result.isDone()).thenAccept(found -> {
+            timeout.cancel();
+            if (!result.isDone()) result.complete(found);
+        });
+        return result;
+    }
+
+    /// Frees what has not been used for a while. Call it every second or so.
+    public void expire() {
+        cache.expire();
+        pending.expire();
+    }
+
+    /// Closes the files of the cache.
+    public void close() {
+        cache.clear();
+    }
+
+    /// The disk space that the cache takes. Any thread.
+    public long cacheBytes() {
+        return cache.usedBytes();
+    }
+}

@@ -1,0 +1,72 @@
+package io.millrace.tiering.write;
+
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.StoreAccess;
+import java.util.LinkedHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The objects that no committed manifest names, and none can name in the future. Belongs to one event loop.
+///
+/// An object is deleted when a backup is complete that was taken `object.store.delete.delay.ms` after the object
+/// was added here. Until then readers with an older manifest, a restore, or a read-only cluster may need it.
+///
+/// The list is not stored. What is lost with the process, or does not fit, is found by the next sweep.
+public final class Garbage {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Garbage.class);
+    private static final int MAX_KEYS = 50_000;
+    private static final int MAX_DELETING = 8;
+
+    private final StoreAccess access;
+    /// By key, from which [StoreClock#backupMs] on the object may be deleted; in that order.
+    private final LinkedHashMap<String, Long> dueMs = new LinkedHashMap<>();
+    private int deleting;
+    private int failures;
+    private long retryNs;
+
+    public Garbage(StoreAccess access) {
+        this.access = access;
+        this.retryNs = access.nowNs();
+    }
+
+    /// Call this only when this loop's image has the manifest that no longer names the object.
+    public void add(String key) {
+        if (!isFull()) dueMs.putIfAbsent(key, access.deletionDueMs());
+    }
+
+    public boolean isFull() {
+        return dueMs.size() >= MAX_KEYS;
+    }
+
+    /// Starts the deletions that are due.
+    public void deleteDue() {
+        while (deleting < MAX_DELETING
+                && !dueMs.isEmpty()
+                && access.nowNs() - retryNs >= 0
+                && access.mayDelete(dueMs.firstEntry().getValue())) {
+            var next = dueMs.pollFirstEntry();
+            deleting++;
+            access.store()
+                    .delete(next.getKey(), access.loop())
+                    .thenAccept(result -> onDeleted(next.getKey(), next.getValue(), result));
+        }
+    }
+
+    /// A key that cannot be deleted goes to the end, so that it does not hold up the others.
+    private void onDeleted(String key, long timeMs, StoreResult<Boolean> result) {
+        deleting--;
+        if (result instanceof StoreResult.Failed<Boolean>(var failure)) {
+            if (failures++ == 0)
+                LOG.warn(
+                        "{} could not be deleted from the object store, and is tried again: {}",
+                        key,
+                        failure.message());
+            retryNs = access.nowNs() + access.backoffNs(failures);
+            dueMs.put(key, timeMs);
+        } else {
+            failures = 0;
+            deleteDue();
+        }
+    }
+}

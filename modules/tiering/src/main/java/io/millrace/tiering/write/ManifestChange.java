@@ -1,0 +1,194 @@
+package io.millrace.tiering.write;
+
+import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.metadata.image.ObjectRef;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.replica.Partition;
+import io.millrace.store.ObjectBody;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.format.Chunk;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.ManifestCodec;
+import io.millrace.tiering.format.Page;
+import io.millrace.tiering.format.RemoteObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One change of a partition's objects by its leader: writes objects and pages, builds the next manifest from its
+/// first object on, and commits it. One step at a time, except for [#writeObject].
+///
+/// Invariants:
+/// 1. A manifest is committed only after everything that it names is stored.
+/// 2. What the change has dropped becomes garbage only when the image has the new manifest; what it has written,
+///    only if no commit was ever sent. If the epoch ends in between, the next leader's sweep decides.
+public final class ManifestChange {
+
+    /// What a commit says besides the objects.
+    ///
+    /// @param startOffset the start offset advances to it
+    /// @param lastEpoch   see [ManifestSummary#lastEpoch]
+    public record Outcome(long startOffset, int lastEpoch, ManifestSummary.Compaction compaction) {}
+
+    private final WriteContext context;
+    private final PartitionId partition;
+    private final ObjectIds ids;
+    private final List<Page> pages = new ArrayList<>();
+    private final List<RemoteObject> lastPage = new ArrayList<>();
+    private final List<String> written = new ArrayList<>();
+    private final List<String> dropped = new ArrayList<>();
+    private boolean isCommitSent;
+
+    public ManifestChange(WriteContext context, Leadership leadership) {
+        this.context = context;
+        this.partition = leadership.id();
+        this.ids = leadership.ids();
+    }
+
+    /// Stores the batches of an object, which is not in the manifest before it is [appended][#append].
+    ///
+    /// @param body is asked for only if there are chunks
+    public Promise<StoreResult<RemoteObject>> writeObject(
+            OffsetRange offsets, RemoteObject.Times times, List<Chunk> chunks, Supplier<ObjectBody> body) {
+        var object = new RemoteObject(ids.next(), offsets, times, false, chunks);
+        var stored = chunks.isEmpty() ? Steps.done() : write(object.id(), ObjectKeys.Kind.LOG, body.get());
+        return stored.map(result -> result.map(_ -> object));
+    }
+
+    /// An entry for records that are corrupt on all replicas.
+    public RemoteObject lostRecords(OffsetRange offsets, RemoteObject.Times times) {
+        return new RemoteObject(ids.next(), offsets, times, true, List.of());
+    }
+
+    private Promise<StoreResult<Boolean>> write(ObjectId id, ObjectKeys.Kind kind, ObjectBody body) {
+        var key = ObjectKeys.of(partition, id, kind);
+        written.add(key);
+        return context.writer().write(key, body);
+    }
+
+    /// Adds the next object to the manifest.
+    public Promise<StoreResult<Boolean>> append(RemoteObject object) {
+        var ended = lastPage.size() < context.access().config().sizes().pageObjects() ? Steps.done() : endLastPage();
+        return ended.map(result -> result.map(_ -> lastPage.add(object)));
+    }
+
+    /// Adds pages of the current manifest, up to its last page, as they are. If the manifest is still empty, the
+    /// first of them must be inline.
+    public Promise<StoreResult<Boolean>> keep(List<Page> kept) {
+        return Steps.forEach(
+                kept,
+                page -> endLastPage()
+                        .map(result -> result.map(_ -> switch (page) {
+                            case Page.Inline inline -> lastPage.addAll(inline.objects());
+                            case Page.Stored stored -> pages.add(stored);
+                        })));
+    }
+
+    /// Takes the last object out of the manifest again.
+    public void dropLast() {
+        drop(lastPage.removeLast());
+    }
+
+    /// The new manifest does not have this object of the current manifest.
+    public void drop(RemoteObject object) {
+        if (!object.chunks().isEmpty()) dropped.add(ObjectKeys.of(partition, object.id(), ObjectKeys.Kind.LOG));
+    }
+
+    /// The new manifest does not have this page of the current manifest, although it may have its objects.
+    public void drop(Page page) {
+        if (page instanceof Page.Stored stored)
+            dropped.add(ObjectKeys.of(partition, stored.ref().id(), ObjectKeys.Kind.PAGE));
+    }
+
+    private Promise<StoreResult<Boolean>> endLastPage() {
+        if (lastPage.isEmpty()) return Steps.done();
+        var page = Page.Inline.of(lastPage);
+        lastPage.clear();
+        if (pages.isEmpty()) return Promise.completed(StoreResult.of(pages.add(page)));
+        return writeWhole(ObjectKeys.Kind.PAGE, ManifestCodec.encodePage(page.objects()))
+                .map(result -> result.map(ref -> pages.add(new Page.Stored(ref, page.totals()))));
+    }
+
+    private Promise<StoreResult<ObjectRef>> writeWhole(ObjectKeys.Kind kind, byte[] bytes) {
+        var body = ObjectBody.of(bytes);
+        var ref = new ObjectRef(ids.next(), bytes.length, body.crc32c());
+        return write(ref.id(), kind, body).map(result -> result.map(_ -> ref));
+    }
+
+    /// Writes the manifest, and has it replace that of `before`. Without objects, there is no manifest any more.
+    ///
+    /// @param leader supplies the partition, if it is open and the change is still wanted
+    /// @return a failure if the commit was not sent, or if the leader epoch has ended
+    public Promise<StoreResult<Boolean>> commit(
+            RemoteLog before, Outcome outcome, Supplier<Optional<Partition>> leader) {
+        if (pages.isEmpty() && lastPage.isEmpty()) return send(before, outcome, null, leader);
+        var all = new ArrayList<>(pages);
+        if (!lastPage.isEmpty()) all.add(Page.Inline.of(lastPage));
+        var manifest = new Manifest(all);
+        var totals = manifest.totals();
+        var first = manifest.firstObject();
+        var oldest = new ManifestSummary.Oldest(
+                first.offsets().end(), first.recordBytes(), first.times().lastAppendMs());
+        var done = outcome.compaction();
+        var compaction = new ManifestSummary.Compaction(
+                done.end(), Math.min(done.dirtyBytes(), totals.bytes()), done.dirtySinceMs(), totals.purgeMs());
+        return StoreResult.then(writeWhole(ObjectKeys.Kind.MANIFEST, ManifestCodec.encode(manifest)), ref -> {
+            context.manifests().keep(ref, manifest);
+            var summary = new ManifestSummary(
+                    ref,
+                    totals.offsets(),
+                    outcome.lastEpoch(),
+                    totals.objectCount(),
+                    totals.bytes(),
+                    oldest,
+                    compaction);
+            return send(before, outcome, summary, leader);
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> send(
+            RemoteLog before,
+            Outcome outcome,
+            @Nullable ManifestSummary summary,
+            Supplier<Optional<Partition>> leader) {
+        var open = leader.get();
+        if (open.isEmpty()) return Promise.completed(interrupted());
+        isCommitSent = true;
+        long start = Math.max(
+                outcome.startOffset(), summary == null ? 0 : summary.offsets().first());
+        var replacement = new StoreCommand.Replacement(before.version(), summary);
+        return open.get().tiers().commit(ids.leaderEpoch(), start, replacement).map(isCommitted -> {
+            if (!isCommitted) return interrupted();
+            onCommitted(before.objects());
+            return StoreResult.of(true);
+        });
+    }
+
+    private void onCommitted(@Nullable ManifestSummary replaced) {
+        if (replaced != null) {
+            context.manifests().forget(replaced.manifest());
+            context.garbage().add(ObjectKeys.of(partition, replaced.manifest().id(), ObjectKeys.Kind.MANIFEST));
+        }
+        dropped.forEach(context.garbage()::add);
+    }
+
+    /// The change has ended, with or without a commit.
+    public void close() {
+        if (!isCommitSent) written.forEach(context.garbage()::add);
+    }
+
+    /// The failure of a change whose partition has been closed, or has another leader or other settings.
+    public static <T> StoreResult<T> interrupted() {
+        return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, "the partition has changed meanwhile");
+    }
+}

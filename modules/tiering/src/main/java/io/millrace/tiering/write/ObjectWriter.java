@@ -1,0 +1,67 @@
+package io.millrace.tiering.write;
+
+import io.millrace.model.Promise;
+import io.millrace.replica.ByteRateLimiter;
+import io.millrace.store.ObjectBody;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.StoreAccess;
+import java.nio.ByteBuffer;
+
+/// Stores objects for one event loop, within the node's byte rate. An object counts as stored only when its last
+/// bytes have been read back, so a store that acknowledges what it has not kept costs no record.
+public final class ObjectWriter {
+
+    private static final int MAX_ATTEMPTS = 3;
+    private static final int READ_BACK_BYTES = 64;
+
+    private final StoreAccess access;
+    private final ByteRateLimiter rate;
+
+    /// @param rate shared by all loops
+    public ObjectWriter(StoreAccess access, ByteRateLimiter rate) {
+        this.access = access;
+        this.rate = rate;
+    }
+
+    /// Repeats a request that has failed a few times, with the same key and bytes.
+    ///
+    /// @param body not empty; it must stay readable until the promise completes
+    public Promise<StoreResult<Boolean>> write(String key, ObjectBody body) {
+        return access.after(rate.delayNs(
+                        access.nowNs(),
+                        body.sizeBytes(),
+                        access.config().limits().uploadBytesPerSecond()))
+                .flatMap(_ -> attempt(key, body, 1));
+    }
+
+    private Promise<StoreResult<Boolean>> attempt(String key, ObjectBody body, int number) {
+        if (!access.check().mayWrite())
+            return Promise.completed(StoreResult.failed(
+                    StoreFailure.Kind.REFUSED, access.check().status().problem()));
+        return StoreResult.then(access.store().put(key, body, access.loop()), _ -> readBack(key, body))
+                .flatMap(result -> {
+                    boolean mayPass = result instanceof StoreResult.Failed<Boolean>(var failure)
+                            && failure.kind() != StoreFailure.Kind.REFUSED;
+                    return mayPass && number < MAX_ATTEMPTS
+                            ? access.after(access.backoffNs(number)).flatMap(_ -> attempt(key, body, number + 1))
+                            : Promise.completed(result);
+                });
+    }
+
+    private Promise<StoreResult<Boolean>> readBack(String key, ObjectBody body) {
+        int length = (int) Math.min(READ_BACK_BYTES, body.sizeBytes());
+        long position = body.sizeBytes() - length;
+        return StoreResult.then(
+                access.store().get(key, position, length, access.loop()),
+                stored -> access.<Boolean>onFileThread(() -> {
+                    var expected = ByteBuffer.allocate(length);
+                    body.read(expected, position);
+                    return stored.equals(expected.flip())
+                            ? StoreResult.of(true)
+                            : StoreResult.failed(
+                                    StoreFailure.Kind.INVALID,
+                                    "the store returns other bytes than were written to " + key);
+                }));
+    }
+}
