@@ -36,6 +36,11 @@
       <groupId>io.millrace</groupId><artifactId>cli</artifactId><version>${project.version}</version>
       <type>test-jar</type><scope>test</scope>
     </dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>store</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.millrace</groupId><artifactId>store</artifactId><version>${project.version}</version>
+      <type>test-jar</type><scope>test</scope>
+    </dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.avro</groupId><artifactId>avro</artifactId><scope>test</scope></dependency>
     <!-- What the client needs in addition if it logs in with tokens. -->

@@ -133,9 +133,11 @@ class LauncherTest {
     }
 
     @Test
-    void bouncyCastleIsNotOnTheClassPath() throws Exception {
+    void bouncyCastleAndTheAwsSdkAreNotOnTheClassPath() throws Exception {
         sandbox.jdk("jdk", "25.0.3");
-        Files.createFile(home.resolve("lib/org.bouncycastle.bcprov-jdk18on-1.jar"));
+        for (var group : List.of(
+                "org.bouncycastle", "software.amazon.awssdk", "org.apache.httpcomponents.core5", "org.reactivestreams"))
+            Files.createFile(home.resolve("lib/" + group + ".library-1.jar"));
         var out = sandbox.run(home, "start").out();
         assertTrue(out.get(out.indexOf("-cp") + 1).endsWith("/lib/b.jar"), () -> String.join(" ", out));
     }

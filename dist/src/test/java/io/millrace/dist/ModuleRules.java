@@ -215,6 +215,8 @@ final class ModuleRules {
             Map.entry("kotlin/", Set.of("registry/protobuf")),
             Map.entry("com/nimbusds/", Set.of("node/token")),
             Map.entry("org/bouncycastle/", Set.of("certificate/bouncycastle")),
+            Map.entry("software/amazon/", Set.of("store/s3")),
+            Map.entry("org/apache/hc/", Set.of("store/s3")),
             Map.entry("picocli/", Set.of("cli")),
             Map.entry("org/apache/commons/compress/", Set.of("dist/packaging")),
             Map.entry("org/tinylog/", Set.of("cli")));

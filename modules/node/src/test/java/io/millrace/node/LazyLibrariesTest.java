@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class LazyLibrariesTest {
 
-    private static final List<String> PACKAGES = List.of("org.bouncycastle.", "com.nimbusds.", "sun.security.ssl.");
+    private static final List<String> PACKAGES =
+            List.of("org.bouncycastle.", "com.nimbusds.", "software.amazon.", "sun.security.ssl.");
 
     @TempDir
     private Path dir;

@@ -27,6 +27,7 @@ public interface BlockingStore extends AutoCloseable {
     /// See [ObjectStore#delete].
     StoreResult<Boolean> delete(String key, RequestProgress progress) throws IOException;
 
+    /// May be called more than once.
     @Override
     void close();
 }

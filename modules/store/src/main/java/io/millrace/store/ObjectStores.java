@@ -5,6 +5,7 @@ import io.millrace.config.ObjectStoreUrl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /// Opens the object store that the settings name.
 public final class ObjectStores {
@@ -24,10 +25,10 @@ public final class ObjectStores {
 
     static ObjectStore open(
             ObjectStoreUrl url, ConfigValues settings, BooleanSupplier hasObjects, Duration stallLimit) {
-        BlockingStore store = switch (url) {
+        Supplier<StoreResult<BlockingStore>> store = switch (url) {
             case ObjectStoreUrl.Folder(var path) ->
-                new FolderStore(Path.of(path).normalize(), hasObjects);
-            case ObjectStoreUrl.Bucket bucket -> throw new IllegalArgumentException(bucket + " is not a folder");
+                () -> StoreResult.of(new FolderStore(Path.of(path).normalize(), hasObjects));
+            case ObjectStoreUrl.Bucket bucket -> () -> SdkLoader.openStore(bucket, settings);
         };
         return new ThreadedStore(store, url.toString(), stallLimit);
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +44,10 @@ final class ThreadedStore implements ObjectStore {
     private static final int MAX_STALL_LIMITS = 60;
 
     private interface Call<T> {
-        StoreResult<T> run(RequestProgress progress) throws IOException;
+        StoreResult<T> run(BlockingStore store, RequestProgress progress) throws IOException;
     }
 
-    private final BlockingStore store;
+    private final Supplier<StoreResult<BlockingStore>> opener;
     private final String location;
     private final Duration stallLimit;
     private final ThreadPoolExecutor reads = threads("store-read-", READ_THREADS);
@@ -56,9 +57,13 @@ final class ThreadedStore implements ObjectStore {
             1, Thread.ofPlatform().name("store-timer").daemon().factory());
     private final Set<Request<?>> unfinished = ConcurrentHashMap.newKeySet();
 
+    /// Written under this object's lock by the thread of the first request; read by the thread that closes.
+    private volatile @Nullable BlockingStore opened;
+
+    /// @param opener     runs on the thread of a request, until it has succeeded
     /// @param stallLimit a request fails if it waits this long for a thread, or transfers nothing for this long
-    ThreadedStore(BlockingStore store, String location, Duration stallLimit) {
-        this.store = store;
+    ThreadedStore(Supplier<StoreResult<BlockingStore>> opener, String location, Duration stallLimit) {
+        this.opener = opener;
         this.location = location;
         this.stallLimit = stallLimit;
         timer.setRemoveOnCancelPolicy(true);
@@ -80,32 +85,32 @@ final class ThreadedStore implements ObjectStore {
     public Promise<StoreResult<Boolean>> put(String key, ObjectBody body, Executor loop) {
         body.retain();
         var threads = body.sizeBytes() > MAX_SMALL_BYTES ? uploads : others;
-        return new Request<>(threads, progress -> store.put(key, body, progress), body::release, loop).start();
+        return new Request<>(threads, (store, progress) -> store.put(key, body, progress), body::release, loop).start();
     }
 
     @Override
     public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop) {
-        return start(reads, progress -> store.get(key, positionBytes, lengthBytes, progress), loop);
+        return start(reads, (store, progress) -> store.get(key, positionBytes, lengthBytes, progress), loop);
     }
 
     @Override
     public Promise<StoreResult<ByteBuffer>> getAll(String key, int maxBytes, Executor loop) {
-        return start(reads, progress -> store.getAll(key, maxBytes, progress), loop);
+        return start(reads, (store, progress) -> store.getAll(key, maxBytes, progress), loop);
     }
 
     @Override
     public Promise<StoreResult<Listing>> list(String prefix, String after, Executor loop) {
-        return start(others, progress -> store.list(prefix, after, progress), loop);
+        return start(others, (store, progress) -> store.list(prefix, after, progress), loop);
     }
 
     @Override
     public Promise<StoreResult<Listing>> listFolders(String prefix, String after, Executor loop) {
-        return start(others, progress -> store.listFolders(prefix, after, progress), loop);
+        return start(others, (store, progress) -> store.listFolders(prefix, after, progress), loop);
     }
 
     @Override
     public Promise<StoreResult<Boolean>> delete(String key, Executor loop) {
-        return start(others, progress -> store.delete(key, progress), loop);
+        return start(others, (store, progress) -> store.delete(key, progress), loop);
     }
 
     private <T> Promise<StoreResult<T>> start(ThreadPoolExecutor threads, Call<T> call, Executor loop) {
@@ -122,7 +127,18 @@ final class ThreadedStore implements ObjectStore {
         List.of(reads, uploads, others).forEach(ThreadPoolExecutor::shutdown);
         timer.shutdownNow();
         unfinished.forEach(request -> request.abandon("the store is closed"));
-        store.close();
+        var store = opened;
+        if (store != null) store.close();
+    }
+
+    private synchronized StoreResult<BlockingStore> open() {
+        var known = opened;
+        if (known != null) return StoreResult.of(known);
+        return opener.get().map(store -> {
+            opened = store;
+            if (reads.isShutdown()) store.close();
+            return store;
+        });
     }
 
     /// Shared by the caller, a thread of the store, and the timer.
@@ -164,8 +180,12 @@ final class ThreadedStore implements ObjectStore {
             if (isTaken.getAndSet(true)) return;
             StoreResult<T> result;
             try {
+                var store = open();
                 progress.advance();
-                result = call.run(progress);
+                result = switch (store) {
+                    case StoreResult.Success<BlockingStore>(var value) -> call.run(value, progress);
+                    case StoreResult.Failed<BlockingStore>(var failure) -> new StoreResult.Failed<>(failure);
+                };
             } catch (BodyStream.ChecksumException e) {
                 result = StoreResult.failed(StoreFailure.Kind.INVALID, String.valueOf(e.getMessage()));
             } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.millrace.acceptance;
 
 import io.millrace.cli.CliRun;
+import io.millrace.store.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,6 +72,8 @@ record Millrace() implements BrokerKind {
     @Override
     public Map<String, String> environment() {
         // Without an AOT cache the launcher would create one in the background, and slow down the tests.
-        return Map.of("MILLRACE_AOT_AFTER", "3600", "MILLRACE_JVM_OPTS", JIT);
+        var environment = new HashMap<>(S3Server.ENVIRONMENT);
+        environment.putAll(Map.of("MILLRACE_AOT_AFTER", "3600", "MILLRACE_JVM_OPTS", JIT));
+        return environment;
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.node.logging;
 
 import io.millrace.model.LoggerLevels;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,9 @@ import org.slf4j.Logger;
 /// The loggers of [StderrLogProvider], by name, with levels that can be changed. A logger without a level of its
 /// own inherits that of the nearest package with one, else that of the root. Any thread.
 final class StderrLoggers implements ILoggerFactory, LoggerLevels {
+
+    /// Below INFO, the libraries of the object store log credentials and records.
+    private static final List<String> WITH_SECRETS = List.of("software.amazon.", "org.apache.hc.");
 
     private final Map<String, Level> startLevels;
     private final Map<String, Level> ownLevels;
@@ -55,6 +59,13 @@ final class StderrLoggers implements ILoggerFactory, LoggerLevels {
     }
 
     private Level levelOf(String name) {
+        var level = inheritedLevel(name);
+        boolean showsSecrets = (level == Level.DEBUG || level == Level.TRACE)
+                && WITH_SECRETS.stream().anyMatch(name::startsWith);
+        return showsSecrets ? Level.INFO : level;
+    }
+
+    private Level inheritedLevel(String name) {
         for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
             var own = ownLevels.get(name.substring(0, end));
             if (own != null) return own;

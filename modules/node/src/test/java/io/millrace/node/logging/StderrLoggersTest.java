@@ -40,4 +40,14 @@ class StderrLoggersTest {
         assertTrue(ours.isInfoEnabled(), "the level at the start");
         assertTrue(loggers.getLogger("io.millrace.later.Log").isInfoEnabled());
     }
+
+    @Test
+    void theLibrariesOfTheObjectStoreNeverLogWhatTheySend() {
+        var wire = loggers.getLogger("org.apache.hc.client5.http.wire");
+        loggers.set(LoggerLevels.ROOT, Level.TRACE);
+        loggers.set("software.amazon.awssdk", Level.DEBUG);
+        assertFalse(wire.isDebugEnabled());
+        assertFalse(loggers.getLogger("software.amazon.awssdk.request").isDebugEnabled());
+        assertTrue(wire.isInfoEnabled());
+    }
 }

@@ -1,0 +1,216 @@
+package io.millrace.store.s3;
+
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ObjectStoreUrl;
+import io.millrace.store.BlockingStore;
+import io.millrace.store.Listing;
+import io.millrace.store.ObjectBody;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.RequestProgress;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+
+/// Objects below a prefix of a bucket. Checks the range and the length of each response.
+public final class S3Store implements BlockingStore {
+
+    private static final int RANGE_NOT_SATISFIABLE = 416;
+
+    /// A listing fails if the service sends this many pages in a row without an entry.
+    private static final int MAX_EMPTY_PAGES = 10_000;
+
+    private final ObjectStoreUrl.Bucket bucket;
+    private final AwsCredentialsProvider credentials;
+    private final SdkClient sdk;
+    private final S3Uploads uploads;
+    private final S3Failures failures;
+
+    /// @param values see [ObjectStoreSettings]
+    /// @throws RuntimeException if the AWS settings of the environment are invalid
+    public S3Store(ObjectStoreUrl.Bucket bucket, ConfigValues values) {
+        var settings = S3Settings.of(values);
+        this.bucket = bucket;
+        this.credentials = settings.credentials();
+        this.sdk = new SdkClient(settings);
+        this.uploads = new S3Uploads(bucket);
+        this.failures = new S3Failures(bucket, settings);
+    }
+
+    @Override
+    public StoreResult<Boolean> put(String key, ObjectBody body, RequestProgress progress) throws IOException {
+        return send(S3Failures.Action.PUT, key, progress, client -> {
+            uploads.put(client, key, body, progress);
+            return StoreResult.of(true);
+        });
+    }
+
+    @Override
+    public StoreResult<ByteBuffer> get(String key, long positionBytes, int lengthBytes, RequestProgress progress)
+            throws IOException {
+        long endBytes = positionBytes + lengthBytes;
+        var request = getRequest(key)
+                .range("bytes=" + positionBytes + "-" + (endBytes - 1))
+                .build();
+        return send(S3Failures.Action.GET, key, progress, client -> {
+            try (var body = client.getObject(request)) {
+                var range = Objects.requireNonNullElse(body.response().contentRange(), "bytes 0-");
+                long length = Objects.requireNonNullElse(body.response().contentLength(), (long) lengthBytes);
+                if (!range.startsWith("bytes " + positionBytes + "-") || length > lengthBytes)
+                    return discard(
+                            body,
+                            StoreResult.failed(
+                                    StoreFailure.Kind.INVALID, "the store has sent another range of " + key));
+                if (length < lengthBytes) return discard(body, StoreResult.endsBefore(key, endBytes));
+                return read(body, lengthBytes, progress);
+            } catch (AwsServiceException e) {
+                if (e.statusCode() == RANGE_NOT_SATISFIABLE) return StoreResult.endsBefore(key, endBytes);
+                throw e;
+            }
+        });
+    }
+
+    @Override
+    public StoreResult<ByteBuffer> getAll(String key, int maxBytes, RequestProgress progress) throws IOException {
+        return send(S3Failures.Action.GET, key, progress, client -> {
+            try (var body = client.getObject(getRequest(key).build())) {
+                Long length = body.response().contentLength();
+                if (length != null && length <= maxBytes) return read(body, length.intValue(), progress);
+                if (length == null) { // a proxy sends it in chunks
+                    var bytes = body.readNBytes(maxBytes);
+                    if (body.read() < 0) return StoreResult.of(ByteBuffer.wrap(bytes));
+                }
+                return discard(body, StoreResult.largerThan(key, maxBytes));
+            }
+        });
+    }
+
+    private GetObjectRequest.Builder getRequest(String key) {
+        return GetObjectRequest.builder().bucket(bucket.name()).key(bucket.prefix() + key);
+    }
+
+    /// Closing the body would download the rest of it.
+    private static StoreResult<ByteBuffer> discard(ResponseInputStream<?> body, StoreResult<ByteBuffer> failure) {
+        body.abort();
+        return failure;
+    }
+
+    private static StoreResult<ByteBuffer> read(InputStream body, int lengthBytes, RequestProgress progress)
+            throws IOException {
+        var bytes = new byte[lengthBytes];
+        for (int position = 0; position < lengthBytes; ) {
+            progress.advance();
+            int count = body.read(bytes, position, lengthBytes - position);
+            if (count < 0) throw new EOFException("the response has ended early");
+            position += count;
+        }
+        return StoreResult.of(ByteBuffer.wrap(bytes));
+    }
+
+    @Override
+    public StoreResult<Listing> list(String prefix, String after, RequestProgress progress) throws IOException {
+        // some tools and services mark a folder by an object whose key ends with a slash
+        return list(
+                listRequest(prefix, after),
+                after,
+                progress,
+                page -> page.contents().stream()
+                        .filter(object -> !object.key().endsWith("/"))
+                        .map(object -> new Listing.Entry(object.key(), object.size())));
+    }
+
+    @Override
+    public StoreResult<Listing> listFolders(String prefix, String after, RequestProgress progress) throws IOException {
+        return list(
+                listRequest(prefix, after).delimiter("/"),
+                after,
+                progress,
+                page -> page.commonPrefixes().stream().map(folder -> new Listing.Entry(folder.prefix(), 0)));
+    }
+
+    private ListObjectsV2Request.Builder listRequest(String prefix, String after) {
+        return ListObjectsV2Request.builder()
+                .bucket(bucket.name())
+                .prefix(bucket.prefix() + prefix)
+                .startAfter(after.isEmpty() ? null : bucket.prefix() + after)
+                .maxKeys(ObjectStore.MAX_LISTED);
+    }
+
+    /// Follows the service's token until a page has entries: a page may be empty although more follow.
+    private StoreResult<Listing> list(
+            ListObjectsV2Request.Builder request,
+            String after,
+            RequestProgress progress,
+            Function<ListObjectsV2Response, Stream<Listing.Entry>> entriesOf)
+            throws IOException {
+        return send(S3Failures.Action.LIST, "", progress, client -> {
+            for (int i = 0; i < MAX_EMPTY_PAGES; i++) {
+                var page = client.listObjectsV2(request.build());
+                progress.advance();
+                var entries = entriesOf
+                        .apply(page)
+                        .filter(entry -> entry.key().startsWith(bucket.prefix()))
+                        .map(entry -> new Listing.Entry(
+                                entry.key().substring(bucket.prefix().length()), entry.sizeBytes()))
+                        .filter(entry -> entry.key().compareTo(after) > 0)
+                        .sorted(Comparator.comparing(Listing.Entry::key))
+                        .toList();
+                boolean hasMore = Objects.requireNonNullElse(page.isTruncated(), false);
+                if (!entries.isEmpty() || !hasMore) return StoreResult.of(new Listing(entries, hasMore));
+                request.continuationToken(page.nextContinuationToken());
+            }
+            return StoreResult.failed(StoreFailure.Kind.INVALID, "the listing does not end");
+        });
+    }
+
+    @Override
+    public StoreResult<Boolean> delete(String key, RequestProgress progress) throws IOException {
+        var result = send(S3Failures.Action.DELETE, key, progress, client -> {
+            client.deleteObject(request -> request.bucket(bucket.name()).key(bucket.prefix() + key));
+            return StoreResult.of(true);
+        });
+        boolean wasAbsent = result instanceof StoreResult.Failed<Boolean>(var failure)
+                && failure.kind() == StoreFailure.Kind.NOT_FOUND;
+        return wasAbsent ? StoreResult.of(true) : result;
+    }
+
+    private <T> StoreResult<T> send(
+            S3Failures.Action action, String key, RequestProgress progress, SdkClient.Call<StoreResult<T>> call)
+            throws IOException {
+        return sdk.run(progress, client -> {
+            AwsCredentials current;
+            try {
+                current = credentials.resolveCredentials();
+            } catch (SdkException e) {
+                return new StoreResult.Failed<>(S3Failures.noCredentials(e));
+            }
+            try {
+                return call.run(client);
+            } catch (AwsServiceException e) {
+                return new StoreResult.Failed<>(failures.of(e, action, key, current));
+            } catch (SdkException | IOException | UncheckedIOException e) {
+                return new StoreResult.Failed<>(failures.ofConnection(e, current));
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        sdk.close();
+    }
+}

@@ -1,0 +1,182 @@
+package io.millrace.store;
+
+import static io.millrace.store.StoreCalls.assertFails;
+import static io.millrace.store.StoreCalls.value;
+import static io.millrace.store.StoreFailure.Kind.INVALID;
+import static io.millrace.store.StoreFailure.Kind.REFUSED;
+import static io.millrace.store.StoreFailure.Kind.UNAVAILABLE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Responses that real servers give only rarely, from a scripted server.
+class S3ResponsesTest {
+
+    private static final ObjectBody LARGE = ObjectBody.of(new byte[2 << 20]);
+
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private HttpServer server;
+    private StoreCalls store;
+    private volatile HttpHandler handler = exchange -> respondError(exchange, 500, "InternalError");
+
+    @BeforeEach
+    void start() throws IOException {
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                var headers = exchange.getRequestHeaders();
+                requests.add(exchange.getRequestMethod() + " "
+                        + exchange.getRequestURI().getPath()
+                        + (headers.containsKey("Content-MD5") ? " md5" : "")
+                        + (headers.containsKey("x-amz-checksum-crc32c") ? " crc" : ""));
+                handler.handle(exchange);
+            }
+        });
+        server.start();
+        store = open(server.getAddress().getPort(), ObjectStoreContract.STALL_LIMIT);
+    }
+
+    private static StoreCalls open(int port, Duration stallLimit) {
+        return StoreCalls.open(S3Server.url("p"), S3Server.settingsFor("http://127.0.0.1:" + port), stallLimit);
+    }
+
+    @AfterEach
+    void stop() {
+        store.close();
+        server.stop(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            403 | RequestTimeTooSkewed | REFUSED     | the clock of this machine is wrong
+            301 | PermanentRedirect    | REFUSED     | set object.store.region=eu-west-1
+            400 | ExpiredToken         | REFUSED     | renew the credentials
+            404 | Other                | REFUSED     | check object.store.endpoint
+            503 | SlowDown             | UNAVAILABLE | throttles requests
+            500 | InternalError        | UNAVAILABLE | responds 500 InternalError for *** with ***
+            """)
+    void anErrorIsExplainedAndNotRepeated(int status, String code, StoreFailure.Kind kind, String message) {
+        handler = exchange -> respondError(exchange, status, code);
+        assertFails(kind, message, store.text("key", 10));
+        assertEquals(List.of("GET /records/p/key"), requests);
+    }
+
+    @Test
+    void aMissingRightIsNamed() {
+        handler = exchange -> respondError(exchange, 403, "AccessDenied");
+        assertFails(REFUSED, "allow s3:PutObject on s3://records/p", store.put("key", "text"));
+        assertFails(REFUSED, "allow s3:GetObject", store.get("key", 0, 1));
+        assertFails(REFUSED, "allow s3:ListBucket", store.list("", ""));
+        assertFails(REFUSED, "allow s3:DeleteObject", store.delete("key"));
+    }
+
+    @Test
+    void anEndpointThatIsDownIsNamed() {
+        int port = server.getAddress().getPort();
+        server.stop(0);
+        assertFails(UNAVAILABLE, "http://127.0.0.1:" + port + " cannot be reached", store.text("key", 10));
+    }
+
+    @Test
+    void anotherRangeOrAPartOfItIsNoSuccess() {
+        handler = exchange -> respond(exchange, 200, "12");
+        assertFails(INVALID, "another range", store.get("key", 2, 2));
+        handler = exchange -> {
+            exchange.getResponseHeaders().add("Content-Range", "bytes 2-5/10");
+            exchange.sendResponseHeaders(206, 4);
+            exchange.getResponseBody().write(new byte[2]);
+            exchange.getResponseBody().flush();
+            throw new IOException("the server closes the connection");
+        };
+        assertFails(UNAVAILABLE, "has failed", store.get("key", 2, 4));
+    }
+
+    @Test
+    void aListingContinuesAfterAnEmptyPage() {
+        handler = exchange -> respond(
+                exchange,
+                200,
+                "<ListBucketResult>%s</ListBucketResult>"
+                        .formatted(
+                                exchange.getRequestURI().getQuery().contains("continuation-token=next")
+                                        ? "<Contents><Key>p/key</Key><Size>3</Size></Contents>"
+                                        : "<IsTruncated>true</IsTruncated>"
+                                                + "<NextContinuationToken>next</NextContinuationToken>"));
+        assertEquals(new Listing(List.of(new Listing.Entry("key", 3)), false), value(store.list("", "")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"verifies, crc", "ignores, md5", "refuses, md5"})
+    void aLargeUploadHasAChecksumThatTheServerVerifies(String treatmentOfCrc, String expected) {
+        handler = exchange -> {
+            int crc = ObjectBody.of(exchange.getRequestBody().readAllBytes()).crc32c();
+            var header = exchange.getRequestHeaders().getFirst("x-amz-checksum-crc32c");
+            boolean isAccepted = header == null
+                    || treatmentOfCrc.equals("ignores")
+                    || (treatmentOfCrc.equals("verifies")
+                            && ByteBuffer.wrap(Base64.getDecoder().decode(header))
+                                            .getInt()
+                                    == crc);
+            if (isAccepted) exchange.sendResponseHeaders(200, -1);
+            else respondError(exchange, 400, "BadDigest");
+        };
+        value(store.put("first", LARGE));
+        assertTrue(requests.contains("DELETE /records/p/checks/checksum"), requests.toString());
+        requests.clear();
+        value(store.put("large", LARGE));
+        value(store.put("small", "text"));
+        assertEquals(List.of("PUT /records/p/large " + expected, "PUT /records/p/small md5"), requests);
+    }
+
+    @Test
+    void theConnectionOfAStalledRequestIsClosed() throws IOException {
+        handler = exchange -> respond(exchange, 200, "text");
+        value(store.text("key", 4)); // loads the SDK, which may take longer than the limit below
+        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var stalled = open(silent.getLocalPort(), Duration.ofSeconds(1))) {
+            assertFails(UNAVAILABLE, "not responded for 1 s", stalled.put("key", "text"));
+            silent.setSoTimeout(30_000);
+            try (var connection = silent.accept()) {
+                connection.setSoTimeout(30_000);
+                assertThrowsExactly(SocketException.class, () -> {
+                    connection.getInputStream().readAllBytes();
+                    throw new SocketException("closed in order, not reset");
+                });
+            }
+        }
+    }
+
+    private static void respondError(HttpExchange exchange, int status, String code) throws IOException {
+        exchange.getResponseHeaders().add("x-amz-bucket-region", "eu-west-1");
+        respond(
+                exchange,
+                status,
+                "<Error><Code>%s</Code><Message>for %s\nwith %s</Message></Error>"
+                        .formatted(code, S3Server.ACCESS_KEY_ID, S3Server.SECRET));
+    }
+
+    private static void respond(HttpExchange exchange, int status, String body) throws IOException {
+        exchange.sendResponseHeaders(status, body.length());
+        exchange.getResponseBody().write(body.getBytes(UTF_8));
+    }
+}
