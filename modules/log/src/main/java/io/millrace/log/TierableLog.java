@@ -51,6 +51,11 @@ public final class TierableLog {
         return log.isQuarantined(offset) ? components.quarantine().endOfRangeAt(offset) : offset;
     }
 
+    /// Where the log on the disk starts.
+    public long startOffset() {
+        return log.startOffset();
+    }
+
     /// The segment that contains `offset`; the active segment if `offset` is at or after the end.
     public SegmentSpan segmentAt(long offset) {
         var segment = segments.segmentFor(offset);

@@ -50,7 +50,7 @@ public final class SimDisk implements Disk {
     private long changeCount;
     private long crashAtChange = NEVER;
     private int failureCount;
-    private final List<Path> openFiles = new ArrayList<>();
+    private final List<SimDiskFile> openFiles = new ArrayList<>();
     private boolean isCrashed;
 
     /// Creates an empty disk.
@@ -142,17 +142,24 @@ public final class SimDisk implements Disk {
         return clock;
     }
 
-    void onOpened(Path file) {
+    void onOpened(SimDiskFile file) {
         openFiles.add(file);
     }
 
-    void onClosed(Path file) {
+    void onClosed(SimDiskFile file) {
         openFiles.remove(file);
     }
 
     /// The files that are open, with an entry for each handle.
     public List<Path> openFiles() {
-        return List.copyOf(openFiles);
+        return openFiles.stream().map(SimDiskFile::path).toList();
+    }
+
+    /// The size of the open files whose names began with `prefix` when they were opened. They may be deleted.
+    public long openBytes(String prefix) {
+        long bytes = 0;
+        for (var file : openFiles) if (file.name().startsWith(prefix)) bytes += file.contentBytes();
+        return bytes;
     }
 
     /// Kills the process, and returns the disk for the next one.

@@ -36,7 +36,20 @@ final class SimDiskFile implements DiskFile {
         this.content = content;
         this.isWritable = isWritable;
         this.endBytes = content.sizeBytes();
-        disk.onOpened(path);
+        disk.onOpened(this);
+    }
+
+    Path path() {
+        return path;
+    }
+
+    String name() {
+        return SimPaths.name(path);
+    }
+
+    /// Its size, without a disk operation.
+    long contentBytes() {
+        return content.sizeBytes();
     }
 
     @Override
@@ -146,7 +159,7 @@ final class SimDiskFile implements DiskFile {
 
     @Override
     public void close() {
-        if (!isClosed) disk.onClosed(path);
+        if (!isClosed) disk.onClosed(this);
         isClosed = true;
     }
 }

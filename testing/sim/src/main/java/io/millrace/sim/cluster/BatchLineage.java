@@ -1,5 +1,6 @@
 package io.millrace.sim.cluster;
 
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.PartitionId;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.sim.InvariantViolation;
@@ -26,18 +27,13 @@ final class BatchLineage {
     /// @param hash           the checksum of all its bytes
     /// @param previous       the previous batch; null for the first batch of a replica, and in compacted topics
     /// @param producerFields its producer fields
-    /// @param original       the original batch in compacted topics, else null
+    /// @param original       the batch as it was first seen
     private record BatchInfo(
-            long hash,
-            @Nullable BatchId previous,
-            ProducerFields producerFields,
-            @Nullable RecordBatch original) {
+            long hash, @Nullable BatchId previous, ProducerFields producerFields, RecordBatch original) {
 
         /// Whether `batch` can be a compacted version of this one.
         boolean canCompactTo(RecordBatch batch) {
-            return original != null
-                    && ProducerFields.of(batch).equals(producerFields)
-                    && CompactedBatches.areCompatible(original, batch);
+            return ProducerFields.of(batch).equals(producerFields) && CompactedBatches.areCompatible(original, batch);
         }
     }
 
@@ -48,6 +44,7 @@ final class BatchLineage {
     private final TransactionModel transactions;
     private long deletedBefore;
     private long purgedEnd;
+    private long uploadedEnd;
 
     /// @param isCompacted whether replicas may have removed committed records by compaction
     BatchLineage(PartitionId id, boolean isCompacted) {
@@ -65,11 +62,10 @@ final class BatchLineage {
     /// @param previous the previous batch in this replica; null if there is none
     BatchId add(int node, RecordBatch batch, @Nullable BatchId previous) {
         var batchId = new BatchId(batch.baseOffset(), batch.partitionLeaderEpoch());
-        var added = new BatchInfo(
-                hash(batch), isCompacted ? null : previous, ProducerFields.of(batch), isCompacted ? batch : null);
+        var added = new BatchInfo(hash(batch), isCompacted ? null : previous, ProducerFields.of(batch), batch);
         var first = batches.putIfAbsent(batchId, added);
         if (first == null) return batchId;
-        if (first.hash() != added.hash() && !first.canCompactTo(batch)) {
+        if (first.hash() != added.hash() && !(isCompacted && first.canCompactTo(batch))) {
             throw new InvariantViolation(
                     "R4", "node %d has a different batch in %s at %s".formatted(node, id, batchId));
         }
@@ -117,6 +113,17 @@ final class BatchLineage {
         return deletedBefore;
     }
 
+    /// The controller has committed this remote log.
+    void onRemoteLog(RemoteLog remote) {
+        onDeleted(remote.startOffset());
+        uploadedEnd = Math.max(uploadedEnd, remote.endOffset());
+    }
+
+    /// The highest end of any remote log; 0 if the partition was never tiered.
+    long uploadedEnd() {
+        return uploadedEnd;
+    }
+
     /// A replica has purged tombstones or markers up to this offset.
     void onPurged(long end) {
         purgedEnd = Math.max(purgedEnd, end);
@@ -127,12 +134,21 @@ final class BatchLineage {
         return purgedEnd;
     }
 
-    /// The committed batches of a compacted partition as they were appended, in order.
-    List<RecordBatch> committedOriginals() {
-        return committed.values().stream()
+    /// The committed batches from a base offset on, as they were appended, in order.
+    List<RecordBatch> committedFrom(long offset) {
+        return committed.tailMap(offset).values().stream()
                 .flatMap(batchId -> Stream.ofNullable(batches.get(batchId)))
-                .flatMap(info -> Stream.ofNullable(info.original()))
+                .map(BatchInfo::original)
                 .toList();
+    }
+
+    /// The size of all batches from an offset on that any replica has ever had.
+    long bytesFrom(long offset) {
+        return batches.values().stream()
+                .map(BatchInfo::original)
+                .filter(batch -> batch.endOffset() > offset)
+                .mapToLong(RecordBatch::sizeBytes)
+                .sum();
     }
 
     /// The transactions in the committed batches.

@@ -46,7 +46,11 @@ import io.millrace.sim.SimCrash;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.HostProcess;
 import io.millrace.sim.host.SimVoterStorage;
+import io.millrace.sim.store.SimBucket;
+import io.millrace.sim.store.SimObjectStore;
 import io.millrace.sim.workload.Timers;
+import io.millrace.tiering.TieringRuntime;
+import io.millrace.tiering.access.TieringConfig;
 import io.millrace.wire.KafkaBatchCompressor;
 import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.KafkaBatchFilter;
@@ -58,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -77,8 +82,7 @@ final class ClusterNode {
     static final Path DATA_DIR = Path.of("/data");
 
     /// Members of share groups may have records for so short a time that many locks expire in a run.
-    private static final KafkaConfigSchema CONFIG_SCHEMA =
-            new KafkaConfigSchema(ConfigValues.of(Map.of("group.share.min.record.lock.duration.ms", "1000")));
+    private static final Map<String, String> SHORT_LOCKS = Map.of("group.share.min.record.lock.duration.ms", "1000");
 
     private static final String CLUSTER_ID = "sim";
     private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -102,16 +106,37 @@ final class ClusterNode {
     /// @param loops  the number of event loops of each process
     /// @param disks  the number of disks of each node, 1 or 2
     /// @param timers after how long the coordinators let things expire
-    record Settings(ClusterKey key, LayeredServerConfig layers, int loops, int disks, Timers timers) {
+    /// @param store  the object store; null for none
+    record Settings(
+            ClusterKey key,
+            LayeredServerConfig layers,
+            int loops,
+            int disks,
+            Timers timers,
+            @Nullable Store store) {
 
-        /// Nodes with one disk.
+        /// Nodes with one disk and no object store.
         Settings(ClusterKey key, LayeredServerConfig layers, int loops) {
-            this(key, layers, loops, 1, Timers.LONG);
+            this(key, layers, loops, 1, Timers.LONG, null);
+        }
+
+        private KafkaConfigSchema configSchema() {
+            var known = new TreeMap<>(SHORT_LOCKS);
+            if (store != null) known.putAll(Store.SETTINGS);
+            return new KafkaConfigSchema(ConfigValues.of(known));
         }
 
         private List<Path> logDirs() {
             return disks == 1 ? List.of(DATA_DIR) : List.of(DATA_DIR, Host.SECOND_DISK);
         }
+    }
+
+    /// The object store of a cluster, and how its nodes use it.
+    record Store(SimBucket bucket, TieringConfig config) {
+
+        /// With these server settings, all topics are tiered.
+        static final Map<String, String> SETTINGS =
+                Map.of("object.store.url", "s3://simulated", "log.remote.storage.enable", "true");
     }
 
     /// @param first the host of the first node, whose address the other nodes are configured with
@@ -214,6 +239,7 @@ final class ClusterNode {
         private final RpcChannelFactory channelFactory;
         private final PeerAddresses peerAddresses;
         private final Quorum quorum;
+        private @Nullable SimObjectStore objectStore;
         private @Nullable BrokerRuntime brokerRuntime;
         private boolean isReady;
         private boolean isShuttingDown;
@@ -246,7 +272,7 @@ final class ClusterNode {
                     channelFactory,
                     peerServer,
                     peerAddresses);
-            this.quorum = Quorum.open(quorumContext, new Controller(CONFIG_SCHEMA), mainLoop, host.clock());
+            this.quorum = Quorum.open(quorumContext, new Controller(settings.configSchema()), mainLoop, host.clock());
             host.simulation().network().listen(process, CLUSTER_PORT, PeerAddresses.LISTENER, peerServer);
             compareImagesAfter(0);
         }
@@ -406,7 +432,7 @@ final class ClusterNode {
                             LoggerLevels.NONE,
                             NodeSettingsCheck.NONE,
                             this::newId,
-                            null));
+                            tieringSetup()));
             brokerRuntime = broker;
             whenAllLoopsHaveImage(broker, quorum.image().index(), () -> {
                 peerServer.registerHandler(PeerApi.DURABLE_OFFSETS, broker.durableOffsetsHandler());
@@ -416,6 +442,19 @@ final class ClusterNode {
                     broker.startBalancing(shardContext, quorum, configs, Runnable::run);
                 awaitActive(broker, shardContext, -1);
             });
+        }
+
+        private TieringRuntime.@Nullable Setup tieringSetup() {
+            var store = settings.store();
+            if (store == null) return null;
+            objectStore = new SimObjectStore(store.bucket(), process);
+            return new TieringRuntime.Setup(objectStore, store.config());
+        }
+
+        /// Null without an object store, and before the broker has started.
+        @Nullable
+        SimObjectStore objectStore() {
+            return objectStore;
         }
 
         /// Runs `next` on the main loop when every event loop has the cluster image at `index`.

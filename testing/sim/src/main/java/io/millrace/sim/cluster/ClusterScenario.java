@@ -37,7 +37,11 @@ public enum ClusterScenario {
 
     /// Tombstones, transaction markers, producers, transactional ids, offsets and tokens expire within seconds. The
     /// seed chooses one of [#FIXED], [#REASSIGNMENTS], [#REMOVALS] and [#DISKS] for the nodes.
-    EXPIRY;
+    EXPIRY,
+
+    /// All topics are tiered to an object store that fails and lies. The seed chooses what the clients do, and one
+    /// of [#FIXED], [#REASSIGNMENTS] and [#DISKS] for the nodes.
+    TIERING;
 
     /// The name on the command line.
     String option() {

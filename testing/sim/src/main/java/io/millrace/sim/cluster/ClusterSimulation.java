@@ -9,6 +9,7 @@ import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.SimulationContext;
 import io.millrace.sim.workload.SimKafkaClient;
+import io.millrace.sim.workload.TieredWorkloads;
 import io.millrace.sim.workload.Timers;
 import io.millrace.sim.workload.Workload;
 import io.millrace.sim.workload.WorkloadContext;
@@ -33,6 +34,7 @@ public final class ClusterSimulation {
     private static final int RECOVERY_TIMEOUT_MS = 60_000;
     private static final int START_TIMEOUT_MS = 30_000;
     private static final int FIRST_CLIENT_HOST = 11;
+    private static final int STORE_POLL_MS = 100;
 
     /// The time in which all event loops of a node get its latest cluster image.
     private static final int IMAGE_PROPAGATION_MS = 100;
@@ -53,9 +55,6 @@ public final class ClusterSimulation {
 
     private static final Set<ClusterScenario> HAVE_FIVE_NODES =
             Set.of(ClusterScenario.REASSIGNMENTS, ClusterScenario.REMOVALS);
-
-    private static final Set<ClusterScenario> NEED_THE_SAME_TIME =
-            Set.of(ClusterScenario.DELAYS, ClusterScenario.QUEUES);
 
     /// Further settings while the cluster balances itself.
     private static final Map<String, String> BALANCE_SETTINGS = Map.of(
@@ -78,6 +77,8 @@ public final class ClusterSimulation {
     private final ClusterScenario scenario;
     private final Timers timers;
     private final boolean changesClocks;
+    private final boolean hasQueue;
+    private final @Nullable TieringRun tiering;
     private int nextClientHost = FIRST_CLIENT_HOST;
 
     /// @param trace receives a line for each event of interest; null for none
@@ -89,18 +90,33 @@ public final class ClusterSimulation {
     public ClusterSimulation(ClusterScenario chosen, long seed, @Nullable Consumer<String> trace) {
         this.random = new SplittableRandom(seed);
         boolean hasExpiry = chosen == ClusterScenario.EXPIRY;
-        this.scenario = hasExpiry ? WITH_EXPIRY.get(random.nextInt(WITH_EXPIRY.size())) : chosen;
-        this.timers = hasExpiry ? Timers.drawShort(random) : Timers.LONG;
-        this.changesClocks = hasExpiry ? random.nextBoolean() : !NEED_THE_SAME_TIME.contains(scenario);
+        var spec = chosen == ClusterScenario.TIERING ? TieringSpec.draw(random) : null;
+        if (spec != null) {
+            this.scenario = spec.nodes();
+            this.timers = spec.timers();
+        } else {
+            this.scenario = hasExpiry ? WITH_EXPIRY.get(random.nextInt(WITH_EXPIRY.size())) : chosen;
+            this.timers = hasExpiry ? Timers.drawShort(random) : Timers.LONG;
+        }
+        this.hasQueue = spec == null ? scenario == ClusterScenario.QUEUES : spec.mix() == TieredWorkloads.Mix.QUEUE;
+        this.changesClocks = hasExpiry ? random.nextBoolean() : !hasQueue && scenario != ClusterScenario.DELAYS;
         this.simulation = new SimulationContext(random.split(), trace);
-        int size = random.nextInt(5) == 0 || HAVE_FIVE_NODES.contains(scenario) ? 5 : 3;
+        int size =
+                spec != null ? spec.nodeCount() : random.nextInt(5) == 0 || HAVE_FIVE_NODES.contains(scenario) ? 5 : 3;
         var serverSettings = new HashMap<>(SETTINGS);
         if (isBalanced()) serverSettings.putAll(BALANCE_SETTINGS);
 
+        if (spec != null) serverSettings.putAll(spec.settings());
         serverSettings.putAll(timers.settings());
         var layers = LayeredServerConfig.of(serverSettings, new HostResources(1, 1 << 28, 1000, false, size));
+        this.tiering = spec == null ? null : new TieringRun(spec, simulation, layers, size, random.split());
         var settings = new ClusterNode.Settings(
-                CLUSTER_KEY, layers, 1 + random.nextInt(2), scenario == ClusterScenario.DISKS ? 2 : 1, timers);
+                CLUSTER_KEY,
+                layers,
+                1 + random.nextInt(2),
+                scenario == ClusterScenario.DISKS ? 2 : 1,
+                timers,
+                tiering == null ? null : tiering.store());
         Host first = null;
         for (int id = 1; id <= size; id++) {
             var host = newHost(id);
@@ -110,7 +126,7 @@ public final class ClusterSimulation {
         this.invariantChecker = new InvariantChecker(nodes);
         simulation.setObserver(invariantChecker);
         this.nemesis = new Nemesis(simulation, nodes, invariantChecker, random.split(), changesClocks);
-        this.faultPhaseMs = 5_000 + random.nextInt(scenario == ClusterScenario.QUEUES ? 20_000 : 55_000);
+        this.faultPhaseMs = spec != null ? spec.faultPhaseMs() : 5_000 + random.nextInt(hasQueue ? 20_000 : 55_000);
     }
 
     /// Runs the simulation.
@@ -121,6 +137,7 @@ public final class ClusterSimulation {
     }
 
     private void runPhases() {
+        if (tiering != null) tiering.start(nodes, invariantChecker);
         boolean isGrowing = scenario == ClusterScenario.GROWTH;
         // the nemesis starts the other nodes, as it restarts those that it has stopped
         var firstNodes = isGrowing ? nodes.subList(0, 1) : nodes;
@@ -139,23 +156,45 @@ public final class ClusterSimulation {
             new SecondDiskFaults(simulation, nodes, invariantChecker, random.split(), faultPhaseMs).start();
         runFor(faultPhaseMs);
         nemesis.healAll();
+        boolean isStoreDown = tiering != null && tiering.mayStayDown();
         long recoveredByMs = simulation.eventQueue().elapsedMs() + RECOVERY_TIMEOUT_MS;
         await("L3", "all nodes have the same cluster image", recoveredByMs, this::haveSameImage);
         runFor(IMAGE_PROPAGATION_MS);
         startUncleanElections();
+        if (tiering != null && isStoreDown) {
+            await(
+                    "O6",
+                    "the replicas are in sync while the store is down",
+                    recoveredByMs,
+                    tiering.checker()::haveFullIsrs);
+            tiering.heal();
+        }
         workloads.forEach(Workload::finish);
         for (var workload : workloads) await("L4", workload, recoveredByMs, workload::isFinished);
         await("L3", invariantChecker, recoveredByMs, invariantChecker::hasRecovered);
         invariantChecker.requestTableChecks();
         await("R18", "all compacted replicas are checked", recoveredByMs, invariantChecker::areTablesChecked);
         if (isBalanced()) await("L3", "all partitions have three copies", recoveredByMs, this::haveAllCopies);
+        if (tiering != null) awaitStore(tiering.checker(), recoveredByMs);
         simulation.trace(() -> "the cluster has recovered, %d ms before the time limit"
                 .formatted(recoveredByMs - simulation.eventQueue().elapsedMs()));
     }
 
+    /// Waits until the store has all records and no orphans. That is too costly to check after every event.
+    private void awaitStore(TieringChecker checker, long byMs) {
+        for (var work = checker.unfinishedWork(); work.isPresent(); work = checker.unfinishedWork()) {
+            if (simulation.eventQueue().elapsedMs() > byMs)
+                throw new InvariantViolation("O7", "not within the time limit: " + work.get());
+            runFor(STORE_POLL_MS);
+        }
+        checker.checkLossyReplicas();
+    }
+
     private List<Workload> drawWorkloads(WorkloadContext context) {
         List<Workload> workloads;
-        if (!timers.equals(Timers.LONG)) {
+        if (tiering != null) {
+            workloads = tiering.drawWorkloads(context);
+        } else if (!timers.equals(Timers.LONG)) {
             simulation.trace(() -> "as in the scenario %s, with %s".formatted(scenario.option(), timers));
             workloads = Workloads.drawWithExpiry(context, timers);
             if (!changesClocks) workloads.add(new TokenExpiry(simulation, nodes, invariantChecker, random.split()));
@@ -230,7 +269,7 @@ public final class ClusterSimulation {
 
     private Host newHost(int id) {
         var host = new Host(simulation, id, random.split());
-        if (scenario == ClusterScenario.QUEUES) host.clock().synchronize();
+        if (hasQueue) host.clock().synchronize();
         return host;
     }
 

@@ -8,8 +8,10 @@ import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.PartitionId;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
+import io.millrace.sim.host.Host;
 import io.millrace.sim.host.HostLoop;
 import io.millrace.sim.host.SimulationContext;
+import io.millrace.sim.workload.LossyTopicWorkload;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +22,20 @@ import org.jspecify.annotations.Nullable;
 /// access to the state of all nodes.
 final class InvariantChecker implements SimulationContext.LoopObserver {
 
+    /// Makes further checks, with what this observer sees.
+    interface Listener {
+
+        /// @param image newer than all images before
+        void onImage(ClusterImage image);
+
+        /// A replica after an iteration of its event loop.
+        ///
+        /// @param lineage null if the partition has unclean elections
+        void onReplica(Host host, Partition replica, @Nullable BatchLineage lineage);
+    }
+
     private final List<ClusterNode> nodes;
+    private @Nullable Listener listener;
     private final Map<PartitionId, ReplicaSetChecker> partitions = new HashMap<>();
     private final CordonChecker cordons = new CordonChecker();
 
@@ -32,6 +47,10 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
         this.nodes = nodes;
     }
 
+    void setListener(Listener listener) {
+        this.listener = listener;
+    }
+
     /// Checks the node of this loop. The loop may also belong to a client.
     @Override
     public void onIteration(HostLoop loop) {
@@ -41,16 +60,22 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
         if (process.image().index() > latestImage.index()) {
             latestImage = process.image();
             partitions.values().forEach(replicas -> replicas.onImage(latestImage));
+            if (listener != null) listener.onImage(latestImage);
         }
         var shard = shardOf(loop, process);
         if (shard == null) return;
         for (var partition : shard.partitions()) {
+            if (listener != null && partition.topic().equals(LossyTopicWorkload.TOPIC)) {
+                listener.onReplica(loop.process().host(), partition, null);
+                continue;
+            }
             var replicas = partitions.get(partition.id());
             if (replicas == null) {
                 replicas = newChecker(partition, shard.image());
                 partitions.put(partition.id(), replicas);
             }
             replicas.onIteration(loop.process(), partition, shard.image(), latestImage);
+            if (listener != null) listener.onReplica(loop.process().host(), partition, replicas.lineage());
         }
     }
 
@@ -111,6 +136,7 @@ final class InvariantChecker implements SimulationContext.LoopObserver {
     boolean canLoseDisk(int node) {
         // a replica on a failed disk is removed from the ISR as if it were lost, if others have its records
         if (nodes.stream().anyMatch(ClusterNode::hasFailedSecondDisk)) return false;
+        if (latestImage.topic(LossyTopicWorkload.TOPIC).isPresent()) return false;
         var replacedDisks = replacedDisks();
         return partitions.values().stream()
                 .allMatch(replicas -> replicas.canLoseDisk(node, latestImage, replacedDisks));

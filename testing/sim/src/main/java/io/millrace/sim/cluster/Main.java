@@ -36,9 +36,10 @@ public final class Main {
                          (reassignments), nodes join, and the cluster balances itself (growth), nodes are
                          cordoned, drained, replaced and removed (removals), disks of nodes fail and are
                          replaced (disks), clients also write delayed records (delays), share groups process
-                         the records (shares), naive workers process a queue with many features at once (queues), or
-                         tombstones, producers, offsets and tokens expire within seconds (expiry). With --seeds
-                         also several, separated by commas, or all.
+                         the records (shares), naive workers process a queue with many features at once (queues),
+                         tombstones, producers, offsets and tokens expire within seconds (expiry), or all topics are
+                         tiered to an object store that fails and lies (tiering). With --seeds also several,
+                         separated by commas, or all.
           --log LEVEL    Also print the nodes' own logs: error, warn, info, debug or trace.
 
         Exit codes: 0 no violations; 1 violations found; 2 invalid arguments.

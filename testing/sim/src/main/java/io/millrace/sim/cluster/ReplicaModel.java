@@ -82,7 +82,7 @@ final class ReplicaModel {
 
     /// Whether it has this batch, and therefore all before it, or had it until the records were deleted.
     boolean hasBatch(BatchId batchId) {
-        if (partition != null && batchId.baseOffset() < partition.logStartOffset()) return true;
+        if (partition != null && batchId.baseOffset() < localStart(partition)) return true;
         for (int i = batches.size() - 1; i >= 0 && batches.get(i).endOffset() > batchId.baseOffset(); i--) {
             if (batches.get(i).batchId().equals(batchId)) return true;
         }
@@ -98,9 +98,13 @@ final class ReplicaModel {
                 && highWatermark == partition.logEndOffset()
                 && highWatermark == lastStableOffset
                 && highWatermark == leader.partition.logEndOffset()
-                && partition.logStartOffset() >= leader.partition.logStartOffset()
-                && Objects.equals(
-                        lastBatchFrom(partition.logStartOffset()), leader.lastBatchFrom(partition.logStartOffset()));
+                && localStart(partition) >= localStart(leader.partition)
+                && Objects.equals(lastBatchFrom(localStart(partition)), leader.lastBatchFrom(localStart(partition)));
+    }
+
+    /// Where the log on the disk starts. A tiered partition may start earlier, in the object store.
+    private static long localStart(Partition replica) {
+        return replica.tiers().local().startOffset();
     }
 
     /// The last batch, unless it is before the log start offset.
@@ -144,16 +148,17 @@ final class ReplicaModel {
         return isTableCheckDue;
     }
 
-    /// Only leaders delete records. A replica whose log starts later than that of any leader has lost some (R9).
+    /// Only leaders delete records. A replica whose log starts later than that of any leader has lost some (R9),
+    /// unless they are in the object store (O3).
     private void checkLogStart(Partition current) {
         boolean mayDelete = wasLeader || current.isLeader();
         wasLeader = current.isLeader();
         if (mayDelete) lineage.onDeleted(current.logStartOffset());
-        else if (current.logStartOffset() > lineage.deletedBefore())
-            throw new InvariantViolation(
-                    "R9",
-                    "%s starts at %d, but leaders have only deleted the records before %d"
-                            .formatted(this, current.logStartOffset(), lineage.deletedBefore()));
+        if (localStart(current) <= Math.max(lineage.deletedBefore(), lineage.uploadedEnd())) return;
+        throw new InvariantViolation(
+                lineage.uploadedEnd() > 0 ? "O3" : "R9",
+                "%s starts at %d, but leaders have only deleted the records before %d, and uploaded those before %d"
+                        .formatted(this, localStart(current), lineage.deletedBefore(), lineage.uploadedEnd()));
     }
 
     /// Finds out the current `min.insync.replicas`.
@@ -185,7 +190,7 @@ final class ReplicaModel {
 
     private void readNewBatches(Partition current, ReplicaLogReader reader) {
         // records before the start offset may differ from the leader's, and are about to be deleted
-        long start = current.logStartOffset();
+        long start = localStart(current);
         if (reader.endOffset() < current.logEndOffset()) {
             reader.readNewBatches(
                     host.disk(), current.logEndOffset(), batch -> addBatch(batch, reader.endOffset(), start));
@@ -214,7 +219,8 @@ final class ReplicaModel {
     private void checkLastStableOffset(Partition current) {
         long previous = lastStableOffset;
         lastStableOffset = current.lastStableOffset();
-        long firstOpenOffset = lineage.transactions().firstOpenOffset(current.logStartOffset());
+        long firstOpenOffset =
+                lineage.transactions().firstOpenOffset(Math.max(current.logStartOffset(), localStart(current)));
         if (lastStableOffset < previous || lastStableOffset > Math.min(firstOpenOffset, highWatermark))
             throw new InvariantViolation(
                     "T2",
@@ -274,7 +280,7 @@ final class ReplicaModel {
                 .resolve(new PartitionName(opened.topic(), opened.id().index()).directoryName());
         diskNumber = diskCount();
         repairCount = host.repairCount();
-        logReader = new ReplicaLogReader(host.disk(), dir, opened.logStartOffset());
+        logReader = new ReplicaLogReader(host.disk(), dir, localStart(opened));
     }
 
     /// Whether the node has lost the disk with this replica.

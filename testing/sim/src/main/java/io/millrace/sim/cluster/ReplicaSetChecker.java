@@ -75,6 +75,10 @@ final class ReplicaSetChecker {
         if (lineage.isCompacted()) replica.checkTableIfDue(partition, committedEnd);
     }
 
+    BatchLineage lineage() {
+        return lineage;
+    }
+
     void requestTableChecks() {
         if (lineage.isCompacted()) replicas.values().forEach(ReplicaModel::requestTableCheck);
     }

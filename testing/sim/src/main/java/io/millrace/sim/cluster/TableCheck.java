@@ -25,12 +25,18 @@ final class TableCheck {
         var stored = storedBatches(disk, dir);
         if (stored.isEmpty()) return false;
 
-        var actual = new KeyTable(stored.get(), replica.logStartOffset(), replica.highWatermark());
-        var expected = new KeyTable(lineage.committedOriginals(), replica.logStartOffset(), replica.highWatermark());
-        var what = "node %d, %s".formatted(node, replica);
+        long start = replica.tiers().local().startOffset();
+        compare(
+                "node %d, %s".formatted(node, replica),
+                new KeyTable(stored.get(), start, replica.highWatermark()),
+                new KeyTable(lineage.committedFrom(0), start, replica.highWatermark()));
+        return true;
+    }
+
+    /// @param what names the log that gives `actual`
+    static void compare(String what, KeyTable actual, KeyTable expected) {
         compare(what + ": the records at the offsets", actual.offsets(), expected.offsets());
         compare(what + ": open transactions of the producers", actual.openTransactions(), expected.openTransactions());
-        return true;
     }
 
     private static void compare(String what, SortedSet<Long> actual, SortedSet<Long> expected) {
@@ -46,7 +52,7 @@ final class TableCheck {
     }
 
     /// Empty while the disk fails, or compaction is replacing a segment.
-    private static Optional<List<RecordBatch>> storedBatches(SimDisk disk, Path dir) {
+    static Optional<List<RecordBatch>> storedBatches(SimDisk disk, Path dir) {
         List<String> names;
         try {
             names = disk.list(dir);

@@ -8,12 +8,6 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopicCollection;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// An administrator that adds partitions to a topic and changes its configs, one request at a time. Each change
@@ -21,11 +15,10 @@ import org.apache.kafka.common.protocol.Errors;
 final class AlterTopicWorkload extends PeriodicWorkload {
 
     private static final int CREATE_PARTITIONS = 3;
-    private static final int ALTER_CONFIGS = 1;
+
     private static final int REQUEST_TIMEOUT_MS = 5_000;
     private static final int MAX_PAUSE_MS = 15_000;
     private static final int MAX_PARTITIONS = 6;
-    private static final byte TOPIC = 2;
 
     /// The change was not made, or its outcome is unknown.
     private static final Set<Errors> RETRIABLE =
@@ -39,7 +32,7 @@ final class AlterTopicWorkload extends PeriodicWorkload {
     void runOnce() {
         setPending(true);
         if (history.partitions() < MAX_PARTITIONS && client.random().nextBoolean()) addPartition(false);
-        else alterConfig(randomConfig());
+        else randomConfig().send(this::onDone);
     }
 
     /// @param mayBeDone whether an earlier request had no response, so that the partition may exist already
@@ -67,7 +60,7 @@ final class AlterTopicWorkload extends PeriodicWorkload {
                 });
     }
 
-    private AlterableConfig randomConfig() {
+    private TopicConfigChange randomConfig() {
         return switch (client.random().nextInt(4)) {
             case 0 ->
                 config(TopicSettings.SEGMENT_MS.name(), 100 + client.random().nextInt(MAX_PAUSE_MS));
@@ -88,42 +81,15 @@ final class AlterTopicWorkload extends PeriodicWorkload {
 
     /// Never retains records for a shorter time than the topic did at its creation, because the checks rely on
     /// that.
-    private AlterableConfig randomRetention() {
+    private TopicConfigChange randomRetention() {
         var created = history.spec().settings().get(TopicSettings.RETENTION.name());
         boolean isForEver = created == null || client.random().nextInt(3) == 0;
         int more = client.random().nextInt(MAX_PAUSE_MS);
         return config(TopicSettings.RETENTION.name(), isForEver ? -1 : Integer.parseInt(created) + more);
     }
 
-    private static AlterableConfig config(String name, int value) {
-        return new AlterableConfig().setName(name).setValue(Integer.toString(value));
-    }
-
-    private void alterConfig(AlterableConfig setting) {
-        var register = history.configModel().register(setting.name());
-        var write = register.startWrite(setting.value(), client.nowNs());
-        var settings = new AlterableConfigCollection();
-        settings.add(setting.duplicate());
-        var resources = new AlterConfigsResourceCollection();
-        resources.add(new AlterConfigsResource()
-                .setResourceType(TOPIC)
-                .setResourceName(history.topic())
-                .setConfigs(settings));
-        client.<IncrementalAlterConfigsResponseData>send(
-                        client.randomNode(),
-                        new IncrementalAlterConfigsRequestData().setResources(resources),
-                        ALTER_CONFIGS,
-                        REQUEST_TIMEOUT_MS)
-                .thenAccept(result -> {
-                    var code = errorOf(result.map(
-                            response -> response.responses().getFirst().errorCode()));
-                    if (code != Errors.NONE) {
-                        retry(code, () -> alterConfig(setting));
-                        return;
-                    }
-                    register.onAcknowledged(write, client.nowNs());
-                    onDone();
-                });
+    private TopicConfigChange config(String name, int value) {
+        return new TopicConfigChange(client, history, name, Integer.toString(value));
     }
 
     private static Errors errorOf(Optional<Short> response) {

@@ -29,7 +29,11 @@ final class DeleteRecordsWorkload extends PeriodicWorkload {
             Errors.OFFSET_OUT_OF_RANGE); // a new leader does not know yet how much is committed
 
     DeleteRecordsWorkload(WorkloadContext context, TopicHistory history) {
-        super(context, history, MAX_PAUSE_MS);
+        this(context, history, MAX_PAUSE_MS);
+    }
+
+    DeleteRecordsWorkload(WorkloadContext context, TopicHistory history, int maxPauseMs) {
+        super(context, history, maxPauseMs);
     }
 
     @Override

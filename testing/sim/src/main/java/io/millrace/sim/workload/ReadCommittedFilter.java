@@ -12,13 +12,13 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /// Removes markers and aborted records from a fetch response, as Kafka's `read_committed` consumers do.
-final class ReadCommittedFilter {
+public final class ReadCommittedFilter {
 
     private final Queue<AbortedTransaction> pendingAborts;
     private final Set<Long> abortingProducers = new HashSet<>();
 
     /// @param all the aborted transactions in the response
-    ReadCommittedFilter(@Nullable List<AbortedTransaction> all) {
+    public ReadCommittedFilter(@Nullable List<AbortedTransaction> all) {
         this.pendingAborts = new ArrayDeque<>(
                 all == null
                         ? List.of()
@@ -29,7 +29,7 @@ final class ReadCommittedFilter {
 
     /// Whether the records of this batch are delivered to the application. Must be called for each batch in
     /// order.
-    boolean isVisible(RecordBatch batch) {
+    public boolean isVisible(RecordBatch batch) {
         while (!pendingAborts.isEmpty() && pendingAborts.peek().firstOffset() <= batch.lastOffset())
             abortingProducers.add(pendingAborts.remove().producerId());
         if (batch.isControlBatch()) {

@@ -13,12 +13,18 @@ final class RecreateTopicWorkload implements Workload {
 
     private final WorkloadContext context;
     private final String name;
+    private final int maxExtraLifetimeMs;
     private final TopicAdmin admin;
     private TopicWorkload current;
     private boolean isDeleting;
     private boolean isFinishing;
 
     RecreateTopicWorkload(WorkloadContext context, String name) {
+        this(context, name, MAX_EXTRA_LIFETIME_MS);
+    }
+
+    RecreateTopicWorkload(WorkloadContext context, String name, int maxExtraLifetimeMs) {
+        this.maxExtraLifetimeMs = maxExtraLifetimeMs;
         this.context = context;
         this.name = name;
         this.admin = new TopicAdmin(context.newClient());
@@ -28,7 +34,7 @@ final class RecreateTopicWorkload implements Workload {
     @Override
     public void start() {
         current.start();
-        schedule(MIN_LIFETIME_MS + admin.client().random().nextInt(MAX_EXTRA_LIFETIME_MS), this::recreate);
+        schedule(MIN_LIFETIME_MS + admin.client().random().nextInt(maxExtraLifetimeMs), this::recreate);
     }
 
     private void schedule(int ms, Runnable work) {

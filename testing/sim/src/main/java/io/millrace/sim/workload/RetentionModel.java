@@ -29,12 +29,14 @@ final class RetentionModel {
     private final Map<Integer, SortedMap<Long, Long>> recordIds = new TreeMap<>(); // by partition and offset
     private final Map<Integer, Map<Integer, Long>> lastOffsetByKey = new HashMap<>(); // offsets by partition and key
     private final Map<Integer, Long> deletedBefore = new TreeMap<>();
+    private boolean allowsAnyStart;
 
     RetentionModel(TopicSpec spec) {
         this.isCompacted = spec.isCompacted();
         var retentionMs = spec.settings().get(TopicSettings.RETENTION.name());
         this.retentionNs =
                 retentionMs == null ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(Long.parseLong(retentionMs));
+        this.allowsAnyStart = spec.settings().containsKey(TopicSettings.RETENTION_BYTES.name());
     }
 
     /// The key of the record with this id; null when the topic is not compacted.
@@ -81,9 +83,15 @@ final class RetentionModel {
         if (!isCompacted) deletedBefore.merge(partition, before, Math::max);
     }
 
+    /// From now on the start of a partition depends on sizes and uploads, which clients do not know. The observer
+    /// of the cluster checks it instead.
+    void allowAnyStart() {
+        allowsAnyStart = true;
+    }
+
     /// Whether a consumer at `offset` may get OFFSET_OUT_OF_RANGE because the log starts later.
     boolean mayStartAfter(int partition, long offset, long nowNs) {
-        if (offset < deletedBefore.getOrDefault(partition, 0L)) return true;
+        if (allowsAnyStart || offset < deletedBefore.getOrDefault(partition, 0L)) return true;
         var recordId = recordIds.getOrDefault(partition, new TreeMap<>()).get(offset);
         return retentionNs < Long.MAX_VALUE && (recordId == null || isExpired(recordId, nowNs));
     }
@@ -94,13 +102,13 @@ final class RetentionModel {
 
     /// Whether the topic may delete any records.
     boolean mayDelete() {
-        return isCompacted || retentionNs < Long.MAX_VALUE || !deletedBefore.isEmpty();
+        return allowsAnyStart || isCompacted || retentionNs < Long.MAX_VALUE || !deletedBefore.isEmpty();
     }
 
     /// Whether a record may be gone. Called after all retained records were read. Replicas apply retention
     /// independently: one may still have a record that another has deleted.
     boolean mayBeGone(int partition, long offset, long nowNs) {
-        if (offset < deletedBefore.getOrDefault(partition, 0L)) return true;
+        if (allowsAnyStart || offset < deletedBefore.getOrDefault(partition, 0L)) return true;
         var recordId =
                 recordIds.getOrDefault(partition, Collections.emptySortedMap()).get(offset);
         return recordId != null && (isReplaced(partition, offset, recordId) || isExpired(recordId, nowNs));

@@ -45,7 +45,7 @@ public final class SimKafkaClient {
     }
 
     /// Runs `work` on the client's event loop after `ms`.
-    void schedule(int ms, Runnable work) {
+    public void schedule(int ms, Runnable work) {
         loop.schedule(TimeUnit.MILLISECONDS.toNanos(ms), work);
     }
 
@@ -92,7 +92,7 @@ public final class SimKafkaClient {
     }
 
     /// @param id the node id, from 1
-    InetSocketAddress node(int id) {
+    public InetSocketAddress node(int id) {
         return nodes.get(id - 1);
     }
 

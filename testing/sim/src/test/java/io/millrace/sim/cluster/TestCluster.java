@@ -3,6 +3,7 @@ package io.millrace.sim.cluster;
 import io.millrace.config.DerivedDefaults.HostResources;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.config.ServerSettings;
+import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.controller.TopicCommand.Assignment;
 import io.millrace.metadata.controller.TopicCommand.CreateTopics;
 import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
@@ -24,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster without random faults, for tests of one fault.
 final class TestCluster {
@@ -36,26 +39,32 @@ final class TestCluster {
 
     final long seed;
     final List<ClusterNode> nodes = new ArrayList<>();
-    private final SimulationContext simulation;
+    final SimulationContext simulation;
 
     /// Nodes with one disk.
     TestCluster(int size, long seed) {
         this(size, seed, 1);
     }
 
-    /// Starts the nodes, and waits until all are voters.
+    /// Nodes without an object store.
     TestCluster(int size, long seed, int disks) {
+        this(size, seed, disks, settings(size, Map.of()), null);
+    }
+
+    /// The settings of a node, with the given ones among them.
+    static LayeredServerConfig settings(int size, Map<String, String> given) {
+        var all = new TreeMap<>(given);
+        all.put(ServerSettings.CLEANER_KEY_MAP_BYTES.name(), "1048576");
+        return LayeredServerConfig.of(all, new HostResources(1, 1 << 28, 1000, false, size));
+    }
+
+    /// Starts the nodes, and waits until all are voters.
+    TestCluster(int size, long seed, int disks, LayeredServerConfig layers, ClusterNode.@Nullable Store store) {
         this.seed = seed;
         var random = new SplittableRandom(seed);
         simulation = new SimulationContext(random.split(), null);
-        var settings = new ClusterNode.Settings(
-                ClusterKey.random(new SecureRandom()),
-                LayeredServerConfig.of(
-                        Map.of(ServerSettings.CLEANER_KEY_MAP_BYTES.name(), "1048576"),
-                        new HostResources(1, 1 << 28, 1000, false, size)),
-                1,
-                disks,
-                Timers.LONG);
+        var settings =
+                new ClusterNode.Settings(ClusterKey.random(new SecureRandom()), layers, 1, disks, Timers.LONG, store);
         var first = new Host(simulation, 1, random.split());
         for (int id = 1; id <= size; id++) {
             var host = id == 1 ? first : new Host(simulation, id, random.split());
@@ -76,9 +85,18 @@ final class TestCluster {
 
     /// Creates a topic with one partition, and waits until its first replica leads.
     void createTopic(String name, List<Integer> replicas) {
+        createTopic(name, replicas, Map.of());
+    }
+
+    /// The same with settings of its own.
+    void createTopic(String name, List<Integer> replicas, Map<String, String> settings) {
         var process = process(nodes.getFirst());
+        var configs = new TreeMap<>(settings)
+                .entrySet().stream()
+                        .map(each -> new ConfigEntry(each.getKey(), each.getValue()))
+                        .toList();
         var topic = new NewTopic(
-                name, new Uuid(seed, name.hashCode()), -1, -1, List.of(new Assignment(0, replicas)), List.of());
+                name, new Uuid(seed, name.hashCode()), -1, -1, List.of(new Assignment(0, replicas)), configs);
         var command = new CreateTopics(List.of(topic), new CreationDefaults(1, replicas.size()), 0, false);
         var loop = process.process().loops().getFirst();
         loop.execute(() -> process.quorum().submit(command, loop).thenAccept(_ -> {}));
@@ -89,7 +107,7 @@ final class TestCluster {
                         .anyMatch(partition -> partition.topic().equals(name) && partition.isLeader()));
     }
 
-    private Stream<Partition> partitions(int node) {
+    Stream<Partition> partitions(int node) {
         var broker = Objects.requireNonNull(process(node(node)).brokerRuntime());
         return broker.shards().all().stream().flatMap(shard -> shard.partitions().stream());
     }

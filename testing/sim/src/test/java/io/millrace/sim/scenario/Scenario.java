@@ -89,6 +89,12 @@ enum Scenario {
         void run(long seed, @Nullable Consumer<String> trace) {
             new ClusterSimulation(ClusterScenario.EXPIRY, seed, trace).run();
         }
+    },
+    TIERING {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new ClusterSimulation(ClusterScenario.TIERING, seed, trace).run();
+        }
     };
 
     private static final int TRACE_LINES = 80;

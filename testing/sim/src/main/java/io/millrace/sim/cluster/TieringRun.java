@@ -1,0 +1,72 @@
+package io.millrace.sim.cluster;
+
+import io.millrace.config.LayeredServerConfig;
+import io.millrace.sim.host.SimulationContext;
+import io.millrace.sim.store.RandomStoreFaults;
+import io.millrace.sim.store.SimBucket;
+import io.millrace.sim.workload.TieredWorkloads;
+import io.millrace.sim.workload.Workload;
+import io.millrace.sim.workload.WorkloadContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/// The part of a [ClusterSimulation] that only a run with an object store has: the bucket, its faults and checks.
+final class TieringRun {
+
+    private final TieringSpec spec;
+    private final SimulationContext simulation;
+    private final SplittableRandom random;
+    private final SimBucket bucket = new SimBucket();
+    private final RandomStoreFaults faults;
+    private final TieringChecker checker;
+
+    TieringRun(
+            TieringSpec spec,
+            SimulationContext simulation,
+            LayeredServerConfig settings,
+            int nodes,
+            SplittableRandom random) {
+        this.spec = spec;
+        this.simulation = simulation;
+        this.random = random;
+        this.faults = new RandomStoreFaults(simulation, bucket, nodes, random.split());
+        this.checker = new TieringChecker(bucket, settings);
+        bucket.addObserver(checker);
+    }
+
+    ClusterNode.Store store() {
+        return new ClusterNode.Store(bucket, spec.config());
+    }
+
+    TieringChecker checker() {
+        return checker;
+    }
+
+    /// Starts the faults of the store, before any node runs.
+    void start(List<ClusterNode> nodes, InvariantChecker invariantChecker) {
+        simulation.trace(spec::toString);
+        invariantChecker.setListener(checker);
+        faults.start();
+        new TieringResources(simulation, nodes, spec.config()).start();
+        if (spec.mix() == TieredWorkloads.Mix.UNCLEAN_ELECTIONS)
+            new UncleanFailovers(simulation, nodes, invariantChecker, random.split()).start();
+    }
+
+    List<Workload> drawWorkloads(WorkloadContext context) {
+        var reader = new HistoryReader(context.clientFactory().get(), checker, random.split());
+        return new ArrayList<>(List.of(TieredWorkloads.draw(context, spec.mix(), spec.timers()), reader));
+    }
+
+    /// In some runs the store is down while the nodes recover from their faults. Returns whether it is.
+    boolean mayStayDown() {
+        boolean staysDown = random.nextInt(4) == 0;
+        if (staysDown) faults.stayDown();
+        else faults.heal();
+        return staysDown;
+    }
+
+    void heal() {
+        faults.heal();
+    }
+}

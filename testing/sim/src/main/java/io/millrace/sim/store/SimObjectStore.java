@@ -1,0 +1,284 @@
+package io.millrace.sim.store;
+
+import io.millrace.model.Promise;
+import io.millrace.sim.SimCrash;
+import io.millrace.sim.host.HostProcess;
+import io.millrace.sim.store.StoreRequest.Method;
+import io.millrace.store.Listing;
+import io.millrace.store.ObjectBody;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.StoreFailure.Kind;
+import io.millrace.store.StoreResult;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// How one simulated process reaches a [SimBucket]. Each request travels for a while, takes effect at one instant,
+/// and suffers the [StoreFault] that the bucket draws for it.
+public final class SimObjectStore implements ObjectStore {
+
+    static final int TIMEOUT_MS = 1_500;
+
+    /// How long after its timeout a request may take effect.
+    static final int MAX_LATENESS_MS = 3_000;
+
+    private static final int MAX_ONE_WAY_MS = 15;
+    private static final int SHORT_PAGE_ENTRIES = 4;
+
+    /// A part of an object.
+    public record Range(String key, int lengthBytes) {}
+
+    private final SimBucket bucket;
+    private final HostProcess process;
+    private final SplittableRandom random;
+    private final List<Range> downloads = new ArrayList<>();
+
+    public SimObjectStore(SimBucket bucket, HostProcess process) {
+        this.bucket = bucket;
+        this.process = process;
+        this.random = process.random().split();
+    }
+
+    /// The ranges that the process is downloading. Each of them takes its memory.
+    public List<Range> downloads() {
+        return Collections.unmodifiableList(downloads);
+    }
+
+    /// The body is read while the request travels, or after its timeout, and not when it is sent.
+    @Override
+    public Promise<StoreResult<Boolean>> put(String key, ObjectBody body, Executor loop) {
+        var request = request(Method.PUT, key);
+        var fault = bucket.faultOf(request);
+        int arrivalMs = arrivalMs(fault);
+        var upload = new Upload(body);
+        schedule(
+                switch (fault) {
+                    case LATE -> 0;
+                    case STALLED -> arrivalMs - 1;
+                    default -> random.nextInt(arrivalMs);
+                },
+                upload::read);
+        return send(
+                request,
+                fault,
+                arrivalMs,
+                loop,
+                () -> upload.bytes.map(bytes -> {
+                    bucket.put(
+                            request,
+                            bytes,
+                            switch (fault) {
+                                case IGNORED -> -1;
+                                case TRUNCATED -> random.nextInt(Math.max(1, bytes.length));
+                                default -> bytes.length;
+                            });
+                    return true;
+                }));
+    }
+
+    /// The body of a PUT on its way.
+    private final class Upload {
+
+        private final ObjectBody body;
+        private StoreResult<byte[]> bytes = StoreResult.failed(Kind.UNAVAILABLE, "the sender has died");
+
+        Upload(ObjectBody body) {
+            this.body = body;
+            body.retain();
+        }
+
+        void read() {
+            if (process.hasEnded()) return;
+            try {
+                bytes = readVerified();
+                body.release();
+            } catch (SimCrash _) {
+                process.host().onCrash();
+            }
+        }
+
+        private StoreResult<byte[]> readVerified() {
+            var read = new byte[Math.toIntExact(body.sizeBytes())];
+            try {
+                body.read(ByteBuffer.wrap(read), 0);
+            } catch (IOException e) {
+                return StoreResult.failed(Kind.UNAVAILABLE, "the body cannot be read: " + e.getMessage());
+            }
+            return ObjectBody.of(read).crc32c() == body.crc32c()
+                    ? StoreResult.of(read)
+                    : StoreResult.failed(Kind.INVALID, "the body has a wrong checksum");
+        }
+    }
+
+    @Override
+    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop) {
+        if (lengthBytes < 1 || positionBytes < 0)
+            throw new IllegalArgumentException("%d bytes at %d of %s".formatted(lengthBytes, positionBytes, key));
+        var range = new Range(key, lengthBytes);
+        downloads.add(range);
+        var promise = read(
+                key,
+                loop,
+                object -> positionBytes + lengthBytes > object.length
+                        ? StoreResult.failed(Kind.INVALID, key + " ends before the range")
+                        : StoreResult.of(
+                                Arrays.copyOfRange(object, (int) positionBytes, (int) positionBytes + lengthBytes)));
+        promise.thenAccept(_ -> downloads.remove(range));
+        return promise;
+    }
+
+    @Override
+    public Promise<StoreResult<ByteBuffer>> getAll(String key, int maxBytes, Executor loop) {
+        return read(
+                key,
+                loop,
+                object -> object.length > maxBytes
+                        ? StoreResult.failed(Kind.INVALID, key + " is too large")
+                        : StoreResult.of(object.clone()));
+    }
+
+    /// @param copy copies what the response has of the object
+    private Promise<StoreResult<ByteBuffer>> read(
+            String key, Executor loop, Function<byte[], StoreResult<byte[]>> copy) {
+        var request = request(Method.GET, key);
+        var fault = bucket.faultOf(request);
+        return send(request, fault, arrivalMs(fault), loop, () -> {
+            var object = bucket.peek(key);
+            if (object == null || fault == StoreFault.HIDDEN)
+                return StoreResult.failed(Kind.NOT_FOUND, "there is no " + key);
+            return copy.apply(object).map(bytes -> {
+                if (fault == StoreFault.CORRUPTED && bytes.length > 0)
+                    bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+                return ByteBuffer.wrap(bytes);
+            });
+        });
+    }
+
+    @Override
+    public Promise<StoreResult<Listing>> list(String prefix, String after, Executor loop) {
+        return list(
+                prefix,
+                after,
+                loop,
+                key -> Stream.of(new Listing.Entry(key, Objects.requireNonNull(bucket.peek(key)).length)));
+    }
+
+    @Override
+    public Promise<StoreResult<Listing>> listFolders(String prefix, String after, Executor loop) {
+        return list(prefix, after, loop, key -> {
+            int slash = key.indexOf('/', prefix.length());
+            return slash < 0 ? Stream.empty() : Stream.of(new Listing.Entry(key.substring(0, slash + 1), 0));
+        });
+    }
+
+    /// Half of the pages are short, whether or not the store has faults.
+    private Promise<StoreResult<Listing>> list(
+            String prefix, String after, Executor loop, Function<String, Stream<Listing.Entry>> entryOf) {
+        var request = request(Method.LIST, prefix);
+        var fault = bucket.faultOf(request);
+        return send(request, fault, arrivalMs(fault), loop, () -> {
+            var entries = bucket.keys(prefix).stream()
+                    .flatMap(entryOf)
+                    .distinct()
+                    .filter(entry -> entry.key().compareTo(after) > 0)
+                    .filter(_ -> fault != StoreFault.HIDDEN || random.nextBoolean())
+                    .toList();
+            int size = random.nextBoolean() ? 1 + random.nextInt(SHORT_PAGE_ENTRIES) : MAX_LISTED;
+            return StoreResult.of(
+                    new Listing(entries.subList(0, Math.min(size, entries.size())), entries.size() >= size));
+        });
+    }
+
+    @Override
+    public Promise<StoreResult<Boolean>> delete(String key, Executor loop) {
+        var request = request(Method.DELETE, key);
+        var fault = bucket.faultOf(request);
+        return send(request, fault, arrivalMs(fault), loop, () -> {
+            if (fault != StoreFault.IGNORED) bucket.delete(request);
+            return StoreResult.of(true);
+        });
+    }
+
+    private StoreRequest request(Method method, String key) {
+        return new StoreRequest(process.host().number(), method, key);
+    }
+
+    /// After how long a request takes effect; at least 1.
+    private int arrivalMs(StoreFault fault) {
+        return switch (fault) {
+            case SLOW -> 1 + random.nextInt(TIMEOUT_MS - MAX_ONE_WAY_MS);
+            case LATE, STALLED -> TIMEOUT_MS + 2 + random.nextInt(MAX_LATENESS_MS);
+            default -> 1 + random.nextInt(MAX_ONE_WAY_MS);
+        };
+    }
+
+    /// @param effect what the store does when the request arrives, and its response
+    private <T> Promise<StoreResult<T>> send(
+            StoreRequest request, StoreFault fault, int arrivalMs, Executor loop, Supplier<StoreResult<T>> effect) {
+        if (fault != StoreFault.NONE) process.host().simulation().trace(() -> request + ": " + fault);
+        var promise = new Promise<StoreResult<T>>();
+        Consumer<StoreResult<T>> respond = result -> complete(promise, result, loop);
+        switch (fault) {
+            case THROTTLED ->
+                schedule(arrivalMs, () -> respond.accept(StoreResult.failed(Kind.UNAVAILABLE, "slow down")));
+            case DENIED -> schedule(arrivalMs, () -> respond.accept(StoreResult.failed(Kind.REFUSED, "access denied")));
+            case DROPPED, LATE, STALLED -> {
+                schedule(TIMEOUT_MS, () -> respond.accept(StoreResult.failed(Kind.UNAVAILABLE, "timed out")));
+                if (fault != StoreFault.DROPPED) applyLate(arrivalMs, effect);
+            }
+            default ->
+                schedule(arrivalMs, () -> {
+                    var result = effect.get();
+                    schedule(
+                            random.nextInt(MAX_ONE_WAY_MS),
+                            () -> respond.accept(
+                                    fault == StoreFault.CUT
+                                            ? StoreResult.failed(Kind.UNAVAILABLE, "connection reset")
+                                            : result));
+                });
+        }
+        return promise;
+    }
+
+    private void applyLate(int arrivalMs, Supplier<?> effect) {
+        bucket.countLateRequests(1);
+        schedule(arrivalMs, () -> {
+            bucket.countLateRequests(-1);
+            var unanswered = effect.get();
+            process.host().simulation().trace(() -> "a late request of %s: %s".formatted(process, unanswered));
+        });
+    }
+
+    private <T> void complete(Promise<T> promise, T result, Executor loop) {
+        try {
+            loop.execute(() -> promise.complete(result));
+        } catch (RejectedExecutionException _) {
+            process.host().simulation().trace(() -> process + " has ended before a response of the store");
+        }
+    }
+
+    private void schedule(int ms, Runnable work) {
+        process.eventQueue().schedule(TimeUnit.MILLISECONDS.toNanos(ms), work);
+    }
+
+    @Override
+    public String location() {
+        return "sim://bucket";
+    }
+
+    /// Requests end with their process.
+    @Override
+    public void close() {}
+}

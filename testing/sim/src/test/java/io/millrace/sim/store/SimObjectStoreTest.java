@@ -1,0 +1,108 @@
+package io.millrace.sim.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.model.Promise;
+import io.millrace.net.Loop;
+import io.millrace.sim.host.Host;
+import io.millrace.sim.host.HostProcess;
+import io.millrace.sim.host.SimulationContext;
+import io.millrace.store.Listing;
+import io.millrace.store.ObjectBody;
+import io.millrace.store.StoreFailure.Kind;
+import io.millrace.store.StoreResult;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// Each fault of the simulated store does what the scenarios rely on.
+class SimObjectStoreTest {
+
+    private static final byte[] BYTES = "some records".getBytes(UTF_8);
+
+    private final SimulationContext simulation = new SimulationContext(new SplittableRandom(1), null);
+    private final Host host = new Host(simulation, 1, new SplittableRandom(2));
+    private final HostProcess process = host.startProcess(1);
+    private final Loop loop = process.loops().getFirst();
+    private final SimBucket bucket = new SimBucket();
+    private final SimObjectStore store = new SimObjectStore(bucket, process);
+
+    @Test
+    void aRangeIsReadExactlyOrNotAtAll() {
+        put("a", StoreFault.NONE);
+        assertEquals(StoreResult.of(ByteBuffer.wrap(BYTES, 5, 7)), await(store.get("a", 5, 7, loop)));
+        assertEquals(Kind.INVALID, failure(store.get("a", 5, 8, loop)));
+        assertEquals(Kind.NOT_FOUND, failure(store.get("b", 0, 1, loop)));
+    }
+
+    @Test
+    void aLatePutTakesEffectAfterItsTimeoutAndTheDeathOfItsSender() {
+        assertInstanceOf(StoreResult.Failed.class, put("late", StoreFault.LATE));
+        assertNull(bucket.peek("late"));
+        host.kill();
+        while (bucket.hasLateRequests()) simulation.eventQueue().step();
+        assertArrayEquals(BYTES, bucket.peek("late"));
+    }
+
+    @Test
+    void acknowledgementsAndFailuresMayBothBeFalse() {
+        assertEquals(StoreResult.of(true), put("ignored", StoreFault.IGNORED));
+        assertNull(bucket.peek("ignored"));
+        assertEquals(StoreResult.of(true), put("truncated", StoreFault.TRUNCATED));
+        assertTrue(Objects.requireNonNull(bucket.peek("truncated")).length < BYTES.length);
+        assertNotEquals(StoreResult.of(true), put("cut", StoreFault.CUT));
+        assertArrayEquals(BYTES, bucket.peek("cut"));
+    }
+
+    @Test
+    void aReadMayLieWithoutChangingTheObject() {
+        put("a", StoreFault.NONE);
+        bucket.setFaults(_ -> StoreFault.HIDDEN);
+        assertEquals(Kind.NOT_FOUND, failure(store.getAll("a", 100, loop)));
+        bucket.setFaults(_ -> StoreFault.CORRUPTED);
+        assertEquals(StoreResult.of(false), await(store.getAll("a", 100, loop)).map(ByteBuffer.wrap(BYTES)::equals));
+        assertArrayEquals(BYTES, bucket.peek("a"));
+    }
+
+    @Test
+    void shortPagesAddUpToAllFolders() {
+        var folders = IntStream.range(10, 40).mapToObj(i -> "t/" + i + "/").toList();
+        for (var folder : folders) List.of("a", "b").forEach(name -> put(folder + name, StoreFault.NONE));
+        int pages = 0;
+        for (int listing = 0; listing < 10; listing++) {
+            var found = new ArrayList<String>();
+            for (boolean hasMore = true; hasMore; pages++) {
+                var result = await(store.listFolders("t/", found.isEmpty() ? "" : found.getLast(), loop));
+                var page = ((StoreResult.Success<Listing>) result).value();
+                page.entries().forEach(entry -> found.add(entry.key()));
+                hasMore = page.hasMore();
+            }
+            assertEquals(folders, found);
+        }
+        assertTrue(pages > 10, "some pages are short");
+    }
+
+    private StoreResult<Boolean> put(String key, StoreFault fault) {
+        bucket.setFaults(_ -> fault);
+        return await(store.put(key, ObjectBody.of(BYTES), loop));
+    }
+
+    private <T> Kind failure(Promise<StoreResult<T>> request) {
+        return ((StoreResult.Failed<T>) await(request)).failure().kind();
+    }
+
+    private <T> T await(Promise<T> promise) {
+        while (!promise.isDone()) assertTrue(simulation.eventQueue().step());
+        return promise.value();
+    }
+}
