@@ -1,6 +1,7 @@
 package io.millrace.node;
 
 import io.millrace.node.cluster.JoinOptions;
+import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.RecursiveDelete;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
@@ -36,8 +37,11 @@ final class AotTraining {
 
     private static void startAndStop(Path dataDir) throws StartupException, InterruptedException, IOException {
         var options = List.of("--data", dataDir.toString(), "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0");
-        try (var node =
-                NodeServer.open(StartOptions.parse(options).settings().texts(), JoinOptions.NONE, new SystemClock())) {
+        try (var node = NodeServer.open(
+                StartOptions.parse(options).settings().texts(),
+                JoinOptions.NONE,
+                RestoreOptions.NONE,
+                new SystemClock())) {
             System.out.println(StartCommand.bannerText(node, System.nanoTime()));
             runClient(node.banner().localAddress());
         }

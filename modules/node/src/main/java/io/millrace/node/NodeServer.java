@@ -38,6 +38,8 @@ import io.millrace.node.partition.PartitionTasks;
 import io.millrace.node.recovery.MetadataCopier;
 import io.millrace.node.recovery.RecoveryFiles;
 import io.millrace.node.recovery.RecoveryParticipant;
+import io.millrace.node.restore.Restore;
+import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.AccessControlCheck;
 import io.millrace.node.startup.Administrator;
 import io.millrace.node.startup.CloseableStack;
@@ -87,7 +89,7 @@ import org.slf4j.LoggerFactory;
 /// [#open] starts them in this order:
 ///
 /// 1. the log directories and the event loops,
-/// 2. the metadata quorum, and this node's registration,
+/// 2. the metadata quorum, which may begin with a backup ([Restore]), and this node's registration,
 /// 3. the partitions that the metadata assigns to this node, with the group and transaction coordinators,
 /// 4. the listeners for Kafka clients.
 ///
@@ -126,7 +128,8 @@ final class NodeServer implements AutoCloseable {
     ///
     /// @param texts validated settings by name
     /// @throws StartupException when the node cannot start; all parts are stopped then
-    static NodeServer open(Map<String, String> texts, JoinOptions joinOptions, Clock clock)
+    static NodeServer open(
+            Map<String, String> texts, JoinOptions joinOptions, RestoreOptions restoreOptions, Clock clock)
             throws StartupException, InterruptedException {
         var config = NodeConfig.of(texts);
         try {
@@ -138,7 +141,7 @@ final class NodeServer implements AutoCloseable {
             var resources = new CloseableStack();
             var recovered = new CompletableFuture<Void>();
             try {
-                return open(config, joinOptions, clock, resources, recovered);
+                return open(config, joinOptions, restoreOptions, clock, resources, recovered);
             } catch (StartupException e) {
                 resources.close();
                 if (!recovered.isDone())
@@ -165,6 +168,7 @@ final class NodeServer implements AutoCloseable {
     private static NodeServer open(
             NodeConfig initialConfig,
             JoinOptions joinOptions,
+            RestoreOptions restoreOptions,
             Clock clock,
             CloseableStack resources,
             CompletableFuture<Void> recovered)
@@ -173,6 +177,13 @@ final class NodeServer implements AutoCloseable {
         var metrics = new PrometheusMetrics();
         var progress = new StartupProgress();
         var monitoring = resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
+        var restore = resources.push(Restore.prepare(
+                initialConfig.dataDir(),
+                initialConfig.values(),
+                restoreOptions,
+                joinOptions.memberAddress().isPresent(),
+                clock,
+                Thread::sleep));
         DataDirSetup.create(initialConfig.dataDir());
         var disk = new LocalDisk();
         var credentials = NodeCredentials.loadOrCreate(initialConfig, joinOptions, disk, clock);
@@ -189,6 +200,7 @@ final class NodeServer implements AutoCloseable {
         progress.setLogDir(logDirectories::status);
         BlockedLoops.watch(loops, logDirectories::status);
         progress.startStage("metadata");
+        restore.createMetadata(identity);
         var recoveryFiles = openRecoveryFiles(config, identity);
         var partitionHandler = new DeferredFrameHandler();
         var peerNetwork = resources.push(PeerNetwork.open(config, credentials, loops, partitionHandler, clock));
@@ -285,6 +297,7 @@ final class NodeServer implements AutoCloseable {
         AccessControlCheck.check(config.values(), quorum.image());
         AccessControlCheck.warnAboutOpenListeners(config.listeners(), config.values(), quorum.image());
         PartitionTasks.awaitMetadata(shards, quorum);
+        restore.complete(broker.tiering(), quorum);
         broker.startBalancing(
                 context,
                 quorum,
@@ -345,6 +358,7 @@ final class NodeServer implements AutoCloseable {
         var stopReason = quorum.peers().removed();
         peerNetwork.conflict().whenDetected(stopReason::complete);
         recovery.markServing();
+
         return new NodeServer(config, resources, banner, stopReason, recovered);
     }
 

@@ -32,7 +32,8 @@ final class StartCommand {
         for (var warning : settings.warnings()) LOG.info("{}", warning);
         var joinOptions = options.joinOptions(System.getenv());
         for (boolean isFirst = true; ; isFirst = false) {
-            try (var node = NodeServer.open(settings.texts(), joinOptions, new SystemClock())) {
+            try (var node =
+                    NodeServer.open(settings.texts(), joinOptions, options.restoreOptions(), new SystemClock())) {
                 if (isFirst) System.out.println(bannerText(node, startNs));
                 System.out.flush();
                 if (!awaitRecovery(node)) return;

@@ -11,7 +11,9 @@ import io.millrace.config.SpellingSuggestion;
 import io.millrace.config.StartupConfig;
 import io.millrace.config.StartupConfigReader;
 import io.millrace.config.TlsSettings;
+import io.millrace.config.TopicDefaults;
 import io.millrace.node.cluster.JoinOptions;
+import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.Administrator;
 import io.millrace.node.startup.KafkaConfigProviders;
 import io.millrace.node.startup.SettingsFile;
@@ -45,6 +47,9 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     private static final String JOIN = "--join";
     private static final String NEW_CLUSTER = "--new-cluster";
     private static final String TOKEN = "--token";
+    private static final String RESTORE_FROM = "--restore-from";
+    private static final String READ_ONLY = "--read-only";
+    private static final String TAKE_OVER = "--take-over";
     static final String OBJECT_STORE = "--object-store";
 
     /// The listener of `--listen` and `--advertise`. Without `--insecure`, other machines can only reach the
@@ -76,6 +81,10 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             new SettingFormat("broker.rack", "%s"),
             OBJECT_STORE,
             new SettingFormat(ObjectStoreSettings.URL.name(), "%s"),
+            RESTORE_FROM,
+            new SettingFormat(ObjectStoreSettings.URL.name(), "%s"),
+            READ_ONLY,
+            new SettingFormat(ObjectStoreSettings.READ_ONLY.name(), "true"),
             INSECURE,
             new SettingFormat("insecure.ok", "true"));
 
@@ -83,7 +92,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             Usage: millrace start [--join HOST:PORT --token TOKEN] [--data DIR] [--listen HOST:PORT]
                                   [--advertise HOST:PORT] [--cluster HOST:PORT] [--http HOST:PORT] [--rack RACK]
                                   [--config FILE]... [--set KEY=VALUE]... [--insecure] [--new-cluster]
-                                  [--object-store URL]
+                                  [--object-store URL | --restore-from URL [--read-only | --take-over ID]]
             Start a node: broker and metadata quorum in one process. The first node starts a new cluster; `millrace
             cluster invite` prints the command that adds another.
 
@@ -101,6 +110,10 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
               --http HOST:PORT       Where health, metrics and the REST API are (default: 127.0.0.1:9644), or 'off'.
               --object-store URL     Keep older records and backups in s3://BUCKET/PREFIX, or in the folder
                                      file:///PATH. The same on all nodes; see docs/object-storage.md.
+              --restore-from URL     As --object-store, but a first node without data begins with the newest
+                                     backup there, and takes the store over; see docs/restore.md.
+              --take-over ID         Restore at once, even if the cluster with this id still uses the store.
+              --read-only            Leave the store to its cluster: only follow its backups, and serve consumers.
               --config FILE          A settings file, like Kafka's server.properties. May be repeated; the last wins.
               --set KEY=VALUE        One setting. May be repeated.
               --insecure             No TLS and no logins: everybody who can connect may do everything.
@@ -130,13 +143,30 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             var option = equals < 0 ? argument : argument.substring(0, equals);
             if (!isKnown(option)) throw unknownOption(ConfigKey.withoutCredentials(argument), option);
             var value = equals < 0 ? null : argument.substring(equals + 1);
-            if (option.equals(INSECURE) || option.equals(NEW_CLUSTER)) options.addSwitch(option, value);
+            if (List.of(INSECURE, NEW_CLUSTER, READ_ONLY).contains(option)) options.addSwitch(option, value);
             else options.add(option, value == null ? requiredValue(option, remaining) : value);
         }
         if (options.otherOptions.containsKey(DATA) && options.hasSeveralLogDirs())
             throw StartupException.usage(
                     "--data and log.dirs exclude each other: the first of log.dirs is the data directory");
+        options.checkStoreOptions();
         return options;
+    }
+
+    private void checkStoreOptions() throws StartupException {
+        var restored = otherOptions.get(RESTORE_FROM);
+        if (restored != null && !restored.equals(otherOptions.getOrDefault(OBJECT_STORE, restored)))
+            throw usageError("--restore-from also sets --object-store;");
+        if (restored != null) otherOptions.remove(OBJECT_STORE);
+        if (otherOptions.containsKey(TAKE_OVER) && restored == null)
+            throw usageError("--take-over needs --restore-from;");
+        if (otherOptions.containsKey(TAKE_OVER) && otherOptions.containsKey(READ_ONLY))
+            throw usageError("--take-over and --read-only exclude each other;");
+    }
+
+    /// The options for a restore.
+    RestoreOptions restoreOptions() {
+        return new RestoreOptions(otherOptions.containsKey(RESTORE_FROM), otherOptions.getOrDefault(TAKE_OVER, ""));
     }
 
     /// Whether `--set` names several log directories. `--data` would discard all of them. Those in a file it
@@ -161,11 +191,16 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     /// If other machines can reach `--listen`, clients have to log in over TLS, unless `--insecure` or the
     /// settings for its listener permit something else.
     StartupConfig settings() throws StartupException {
-        var settings = reader(OPEN).read(new KafkaConfigProviders());
+        var reader = reader(OPEN);
+        var settings = reader.read(new KafkaConfigProviders());
         if (!settings.problems().isEmpty() && isExposed(settings.values())) {
-            var reader = reader(WITH_LOGIN);
+            reader = reader(WITH_LOGIN);
             replaceListener(reader, settings.values());
             addDefaultsWithLogin(reader, settings.values());
+            settings = reader.read(new KafkaConfigProviders());
+        }
+        if (settings.problems().isEmpty() && settings.values().get(ObjectStoreSettings.READ_ONLY)) {
+            addReadOnlyDefaults(reader, settings.values());
             settings = reader.read(new KafkaConfigProviders());
         }
         if (settings.problems().isEmpty()) return settings;
@@ -242,6 +277,13 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             reader.addFlag(LISTEN, AccessSettings.SUPER_USERS.name(), "User:" + Administrator.NAME);
     }
 
+    /// A topic that a consumer created by asking for it would hide the topic of that name in a later backup. And
+    /// the cluster's own topics are never uploaded, so they must be compacted locally.
+    private static void addReadOnlyDefaults(StartupConfigReader reader, ConfigValues values) {
+        for (var key : List.of(ServerSettings.AUTO_CREATE_TOPICS, TopicDefaults.REMOTE_STORAGE))
+            if (!values.isSet(key.name())) reader.addFlag(READ_ONLY, key.name(), "false");
+    }
+
     /// The options for joining a cluster.
     ///
     /// @param environment the environment variables of this process
@@ -266,7 +308,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     }
 
     private static boolean isKnown(String option) {
-        return List.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER).contains(option)
+        return List.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER, TAKE_OVER).contains(option)
                 || SETTINGS_BY_OPTION.containsKey(option);
     }
 
@@ -299,7 +341,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
 
     private static String suggestion(String option) {
         var names = Stream.concat(
-                        Stream.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER), SETTINGS_BY_OPTION.keySet().stream())
+                        Stream.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER, TAKE_OVER),
+                        SETTINGS_BY_OPTION.keySet().stream())
                 .map(known -> known.substring(2))
                 .toList();
         var nearest = SpellingSuggestion.suggest(option.replaceFirst("^-+", ""), names);

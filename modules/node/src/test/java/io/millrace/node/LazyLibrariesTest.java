@@ -3,6 +3,7 @@ package io.millrace.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.node.cluster.JoinOptions;
+import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.SystemClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,11 @@ class LazyLibrariesTest {
                 "--set", "listeners=SASL_SSL://127.0.0.1:0",
                 "--set", "ssl.keystore.type=PEM",
                 "--set", "ssl.keystore.location=" + arguments[0] + "/server.pem");
-        NodeServer.open(StartOptions.parse(options).settings().texts(), JoinOptions.NONE, new SystemClock())
+        NodeServer.open(
+                        StartOptions.parse(options).settings().texts(),
+                        JoinOptions.NONE,
+                        RestoreOptions.NONE,
+                        new SystemClock())
                 .close();
         System.exit(0);
     }

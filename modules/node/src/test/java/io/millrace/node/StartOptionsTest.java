@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.StartupException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,12 +26,33 @@ class StartOptionsTest {
             --data, --data needs a value; see
             --data --insecure, --data needs a value; see
             --data a --data b, --data is given twice; see
+            --take-over x, --take-over needs --restore-from; see
+            --restore-from s3://aa --read-only --take-over x, --take-over and --read-only exclude each other; see
+            --restore-from s3://aa --object-store s3://bb, --restore-from also sets --object-store; see
             f.properties, 'f.properties' is one argument too many; use --config for a settings file. See
             """)
     void aWrongCommandLineIsExplained(String arguments, String explanation) {
         var refused = assertThrows(StartupException.class, () -> read(arguments));
         assertEquals(explanation + " millrace start --help", refused.getMessage());
         assertTrue(refused.isUsage());
+    }
+
+    @Test
+    void aRestoredClusterGoesOnInItsStoreAndAReadOnlyOneCreatesNoTopicsByItself() throws Exception {
+        var restore = read("--restore-from s3://aa --object-store s3://aa --take-over x");
+        assertEquals(Map.of("object.store.url", "s3://aa"), restore.settings().texts());
+        assertEquals(new RestoreOptions(true, "x"), restore.restoreOptions());
+        assertEquals(
+                Map.of(
+                        "object.store.url",
+                        "s3://aa",
+                        "object.store.read.only",
+                        "true",
+                        "auto.create.topics.enable",
+                        "false",
+                        "log.remote.storage.enable",
+                        "false"),
+                read("--restore-from s3://aa --read-only").settings().texts());
     }
 
     @Test

@@ -85,13 +85,19 @@ public final class RecoveryFiles {
     private void createLog() throws IOException, InterruptedException {
         var recovered = SurvivingMetadata.decode(Files.readAllBytes(recoveredFile));
         if (recovered.generation() != running.number()) return;
+        createLog(dataDir, running.qualify(identity.clusterId()), identity.nodeId(), recovered.image());
+    }
+
+    /// Creates the metadata log of a new quorum with one voter, whole or not at all.
+    ///
+    /// @param groupId the cluster id, qualified with its [Generation]
+    public static void createLog(Path dataDir, String groupId, int nodeId, ClusterImage image)
+            throws IOException, InterruptedException {
         var unfinished = dataDir.resolve("metadata.tmp");
         if (Files.exists(unfinished)) RecursiveDelete.deleteAll(unfinished);
-        OfflineMetadataLog.create(
-                new RatisMetadataLog(unfinished, running.qualify(identity.clusterId()), identity.nodeId()),
-                recovered.image());
-        Files.move(unfinished, logDir, StandardCopyOption.ATOMIC_MOVE);
-        syncNames();
+        OfflineMetadataLog.create(new RatisMetadataLog(unfinished, groupId, nodeId), image);
+        Files.move(unfinished, dataDir.resolve(DataDirSetup.METADATA_DIR), StandardCopyOption.ATOMIC_MOVE);
+        new LocalDisk().syncDirectory(dataDir);
     }
 
     private void syncNames() throws IOException {

@@ -1,0 +1,216 @@
+package io.millrace.node.restore;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ObjectRef;
+import io.millrace.model.Clock;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.node.startup.StartupException;
+import io.millrace.request.ConcurrencyLimiter;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.backup.Backup;
+import io.millrace.tiering.backup.FileThread;
+import io.millrace.tiering.backup.StoredBackups;
+import io.millrace.tiering.format.ManifestCodec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The object store as a restore uses it, before the node has event loops. The calling thread takes their place.
+final class BackupSource implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupSource.class);
+
+    private static final int MAX_ATTEMPTS = 4;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final int MAX_MANIFESTS_AT_A_TIME = 16;
+
+    /// A store refuses the requests of a machine whose clock is off by more.
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(15);
+
+    /// A cluster that takes no backup for this many of its intervals, and for [#MIN_SILENCE], counts as gone.
+    private static final int SILENT_INTERVALS = 3;
+    private static final Duration MIN_SILENCE = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /// The newest backup that is intact.
+    ///
+    /// @param contents of the store when it was read
+    /// @param damaged  the newer backups, each with what is wrong
+    record Found(Backup backup, StoredBackups.Contents contents, List<String> damaged) {
+
+        /// A read-only cluster has its own groups.
+        Found withoutGroups() {
+            return new Found(
+                    new Backup(backup.image(), backup.wallMs(), backup.intervalMs(), List.of(), backup.schemas()),
+                    contents,
+                    damaged);
+        }
+    }
+
+    private final ObjectStore store;
+    private final Clock clock;
+    private final Pause pause;
+    private final BlockingQueue<Runnable> completions = new LinkedBlockingQueue<>();
+    private final StoredBackups stored;
+
+    /// @param store is closed with this source
+    BackupSource(ObjectStore store, Clock clock, Pause pause) {
+        this.store = store;
+        this.clock = clock;
+        this.pause = pause;
+        this.stored = new StoredBackups(store, completions::add, FileThread.CALLER);
+    }
+
+    String location() {
+        return store.location();
+    }
+
+    Found findNewest() throws StartupException, InterruptedException {
+        var contents = require(stored::contents);
+        if (contents.candidates().isEmpty())
+            throw failure(
+                    contents.owner().isEmpty()
+                            ? "it has no backup. Give the whole URL that the cluster had as --object-store"
+                            : "it belongs to cluster %s, which has never completed a backup"
+                                    .formatted(contents.owner()));
+        var search = require(() -> stored.readNewest(contents.candidates()));
+        if (search.needsNewerRelease())
+            throw failure("a newer release of Millrace has written its backup. Use that release, or a later one");
+        var backup = search.backup();
+        if (backup == null)
+            throw failure("all its backups are damaged (%s)".formatted(String.join("; ", search.damaged())));
+        return new Found(backup, contents, search.damaged());
+    }
+
+    /// Watches the store until its owner has taken no backup for a while. The wall clock decides only if the
+    /// newest backup is older than any error of the clock explains.
+    ///
+    /// @throws StartupException when the owner takes a backup
+    void requireSilence(Found found) throws StartupException, InterruptedException {
+        var owner = found.contents().owner();
+        var newest = found.contents().candidates().getFirst();
+        long silenceMs = Math.max(
+                MIN_SILENCE.toMillis(), SILENT_INTERVALS * found.backup().intervalMs());
+        // a cluster that was just restored has no backup of its own yet
+        boolean isOld = newest.clusterId().equals(owner)
+                && clock.wallMs() - newest.wallMs() > MAX_CLOCK_SKEW.toMillis() + silenceMs;
+        if (owner.isEmpty() || isOld) return;
+        LOG.info(
+                "waiting {} s to see whether cluster {} still takes backups;"
+                        + " if it is gone, --take-over {} saves this time",
+                Math.ceilDiv(silenceMs, 1000),
+                owner,
+                owner);
+        for (long waitedMs = 0; waitedMs < silenceMs; waitedMs += POLL_INTERVAL.toMillis()) {
+            pause.sleep(POLL_INTERVAL);
+            var now = require(stored::contents);
+            if (!now.owner().equals(owner) || !found.contents().candidates().containsAll(now.candidates()))
+                throw stillRunning(now.owner());
+        }
+    }
+
+    private StartupException stillRunning(String owner) {
+        return StartupException.of("""
+                cannot restore from %s: cluster %s is running, and uses this store; nothing was changed
+                  to add this node to that cluster: start it with --join HOST:PORT --token TOKEN
+                  to read its records in a second cluster: add --read-only
+                  to replace that cluster: stop it, and repeat this command
+                  to take the store away from it while it runs: add --take-over %2$s""".formatted(location(), owner));
+    }
+
+    /// Makes a cluster the owner of the store.
+    void takeOver(String clusterId) throws StartupException, InterruptedException {
+        var owner = attempt(() -> stored.setOwner(clusterId));
+        if (owner instanceof StoreResult.Failed<String>(var failure))
+            throw StartupException.of("cannot take the object store %s over: %s. Then repeat this command"
+                    .formatted(location(), failure.message()));
+        if (!owner.equals(StoreResult.of(clusterId)))
+            throw StartupException.of(
+                    "another machine is restoring from %s too: empty the data directory here, and start with --join"
+                            .formatted(location()));
+    }
+
+    /// The owner of the store, or why it is not known within `timeout`.
+    StoreResult<String> owner(Duration timeout) throws InterruptedException {
+        var owner = stored.owner();
+        while (!owner.isDone()) {
+            var completion = completions.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (completion == null) return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, "it does not respond");
+            completion.run();
+        }
+        return owner.value();
+    }
+
+    /// The greatest timestamp of each partition with records in the store, or why its manifest cannot be read.
+    Map<PartitionId, StoreResult<Long>> newestTimestamps(ClusterImage image) throws InterruptedException {
+        var limiter = new ConcurrencyLimiter(MAX_MANIFESTS_AT_A_TIME);
+        var timestamps = new HashMap<PartitionId, StoreResult<Long>>();
+        var reads = new ArrayList<Promise<StoreResult<Long>>>();
+        for (var topic : image.remoteLogs().topics()) {
+            image.remoteLogs().ofTopic(topic).forEach((index, log) -> {
+                var objects = log.objects();
+                if (objects == null || !log.hasRecords()) return;
+                var partition = new PartitionId(topic, index);
+                var read =
+                        limiter.submit(() -> newestTimestamp(partition, objects.manifest()), () -> StoreResult.of(-1L));
+                read.thenAccept(result -> timestamps.put(partition, result));
+                reads.add(read);
+            });
+        }
+        await(Promise.allOf(reads));
+        return timestamps;
+    }
+
+    private Promise<StoreResult<Long>> newestTimestamp(PartitionId partition, ObjectRef manifest) {
+        return store.getAll(
+                        ObjectKeys.of(partition, manifest.id(), ObjectKeys.Kind.MANIFEST),
+                        manifest.sizeBytes(),
+                        completions::add)
+                .map(result -> result.flatMap(bytes -> ManifestCodec.decode(bytes, manifest))
+                        .map(read -> read.totals().maxTimestampMs()));
+    }
+
+    private <T> T require(Supplier<Promise<StoreResult<T>>> request) throws StartupException, InterruptedException {
+        return switch (attempt(request)) {
+            case StoreResult.Success<T>(var value) -> value;
+            case StoreResult.Failed<T>(var failure) -> throw failure(failure.message());
+        };
+    }
+
+    private <T> StoreResult<T> attempt(Supplier<Promise<StoreResult<T>>> request) throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            var result = await(request.get());
+            boolean mayPass =
+                    result instanceof StoreResult.Failed<T>(var failure) && failure.kind() != StoreFailure.Kind.REFUSED;
+            if (!mayPass || attempt == MAX_ATTEMPTS) return result;
+            pause.sleep(RETRY_DELAY);
+        }
+    }
+
+    /// Each request to the store completes within a time limit.
+    private <T> T await(Promise<T> promise) throws InterruptedException {
+        while (!promise.isDone()) completions.take().run();
+        return promise.value();
+    }
+
+    private StartupException failure(String reason) {
+        return StartupException.of("cannot restore from %s, and nothing was changed: %s".formatted(location(), reason));
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

@@ -1,0 +1,96 @@
+package io.millrace.node.restore;
+
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.ScramUser;
+import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.PartitionId;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.backup.Backup;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/// Tells the operator what a restore brings back, and up to where.
+///
+/// @param location   of the object store
+/// @param timestamps see [BackupSource#newestTimestamps]
+record RestoreReport(
+        String location, BackupSource.Found found, Map<PartitionId, StoreResult<Long>> timestamps, boolean isReadOnly) {
+
+    /// Lines, each with its line break.
+    String text() {
+        var backup = found.backup();
+        var lines = new ArrayList<String>();
+        var clusterId = backup.image().clusterId();
+        var what = isReadOnly ? "opened cluster " + clusterId + " read-only" : "restored cluster " + clusterId;
+        lines.add("%s from %s, as of its backup of %s".formatted(what, location, time(backup.wallMs())));
+        for (var damaged : found.damaged()) lines.add("  WARNING: a newer backup is damaged: " + damaged);
+        lines.add("  " + counts(backup));
+        var empty = new ArrayList<String>();
+        for (var topic : topics()) {
+            if (backup.image().remoteLogs().ofTopic(topic.id()).values().stream()
+                    .anyMatch(RemoteLog::hasRecords)) addPartitions(topic, lines);
+            else empty.add(topic.name());
+        }
+        if (!empty.isEmpty())
+            lines.add("  no records in the store (not tiered, or nothing uploaded): " + String.join(", ", empty));
+        int replicas = topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .mapToInt(state -> state.target().size())
+                .max()
+                .orElse(1);
+        if (replicas > 1 && !isReadOnly)
+            lines.add("  partitions had up to " + replicas + " replicas. Until nodes join they have 1, whatever"
+                    + " min.insync.replicas says");
+        return String.join("\n", lines) + "\n";
+    }
+
+    private List<Topic> topics() {
+        return found.backup().image().topics().stream()
+                .filter(topic -> !topic.isInternal() && !topic.name().equals(TopicNameRules.SCHEMAS))
+                .sorted(Comparator.comparing(Topic::name))
+                .toList();
+    }
+
+    private String counts(Backup backup) {
+        var access = backup.image().accessControl();
+        return "topics: %d, views: %d, groups: %d, users: %d, ACLs: %d, records of the schema registry: %d"
+                .formatted(
+                        topics().size(),
+                        backup.image().views().size(),
+                        backup.restoredGroups().size(),
+                        access.scramCredentials().keySet().stream()
+                                .map(ScramUser::name)
+                                .distinct()
+                                .count(),
+                        access.acls().byId().size(),
+                        backup.schemas().records().size());
+    }
+
+    private void addPartitions(Topic topic, List<String> lines) {
+        for (int index = 0; index < topic.partitions().size(); index++) {
+            var partition = new PartitionId(topic.id(), index);
+            var log = found.backup().image().remoteLogs().of(partition);
+            var records = log.hasRecords()
+                    ? "offsets %d to %d, %s".formatted(log.startOffset(), log.endOffset() - 1, newest(partition))
+                    : "no records, continues at offset " + log.endOffset();
+            lines.add("  %s-%d: %s".formatted(topic.name(), index, records));
+        }
+    }
+
+    private String newest(PartitionId partition) {
+        return switch (timestamps.getOrDefault(partition, StoreResult.of(-1L))) {
+            case StoreResult.Success<Long>(var timestampMs) ->
+                timestampMs < 0 ? "without timestamps" : "up to " + time(timestampMs);
+            case StoreResult.Failed<Long>(var failure) -> "WARNING: its manifest cannot be read: " + failure.message();
+        };
+    }
+
+    private static String time(long wallMs) {
+        return Instant.ofEpochMilli(wallMs).truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+}

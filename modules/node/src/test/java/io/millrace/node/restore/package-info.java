@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.node.restore;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,194 @@
+package io.millrace.tiering.backup;
+
+import static io.millrace.tiering.backup.BackedUpCluster.group;
+import static io.millrace.tiering.backup.BackedUpCluster.schema;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import io.millrace.metadata.image.StoreClock;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.TieringConfig;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class BackupWriterTest {
+
+    private static final TieringConfig CONFIG = new TieringConfig(
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(9),
+            false,
+            new TieringConfig.Limits(1, 1, 1),
+            TieringConfig.Sizes.DEFAULT);
+
+    private final MemoryStore store = new MemoryStore();
+    private final BackedUpCluster cluster = new BackedUpCluster("ours");
+    private final BackupWriter writer = writerOf(cluster);
+    private boolean isOwner = true;
+    private long nowMs;
+
+    private BackupWriter writerOf(BackedUpCluster of) {
+        return new BackupWriter(
+                store.backups(),
+                of,
+                new SchemaLog(of, FileThread.CALLER),
+                new BackupWriter.Permissions(() -> isOwner, () -> isOwner),
+                CONFIG,
+                1);
+    }
+
+    private StoreResult<StoreClock> backUp(BackupWriter with) {
+        cluster.setClock(++nowMs);
+        return with.backUp(1_000 + nowMs).value();
+    }
+
+    private StoredBackups.Search search() {
+        var candidates = BackupKey.candidates(
+                store.objects.keySet().stream()
+                        .flatMap(key -> BackupKey.parse(key).stream())
+                        .toList(),
+                "ours");
+        return ((StoreResult.Success<StoredBackups.Search>)
+                        store.backups().readNewest(candidates).value())
+                .value();
+    }
+
+    private Backup newest() {
+        return Objects.requireNonNull(search().backup());
+    }
+
+    @Test
+    void aBackupHasTheImageTheOffsetsAndTheLastSchemaOfEachKey() {
+        cluster.offsets.putAll(Map.of("billing", 5L, "share-workers", 3L));
+        cluster.schemaLog.addAll(List.of(schema("a", "1"), schema("b", "2"), schema("a", null)));
+
+        assertEquals(StoreResult.of(new StoreClock(0, 1, 1_001)), backUp(writer));
+
+        assertEquals(cluster.image().hash(), newest().image().hash());
+        assertEquals(List.of(group("billing", 5), group("share-workers", 3)), newest().groups());
+        assertEquals(
+                List.of(schema("b", "2"), schema("a", null)), newest().schemas().records());
+    }
+
+    @Test
+    void schemasAreReadAgainOnlyIfTheirTopicHasGrown() {
+        cluster.schemaLog.add(schema("a", "1"));
+        backUp(writer);
+        backUp(writer);
+        assertEquals(1, cluster.fetches);
+
+        cluster.schemaLog.add(schema("b", "2"));
+        backUp(writer);
+        assertEquals(cluster.schemaLog, newest().schemas().records());
+    }
+
+    @Test
+    void anotherNodeKeepsTheOlderStateOfWhatItCannotCollect() {
+        cluster.offsets.putAll(
+                Map.of("billing", 5L, "deleted", 1L, "loading", 2L, "share-gone", 1L, "share-unreadable", 3L));
+        cluster.schemaLog.add(schema("a", "1"));
+        backUp(writer);
+        cluster.offsets.putAll(Map.of("billing", 6L, "loading", 9L, "share-unreadable", -1L));
+        cluster.offsets.keySet().removeAll(List.of("deleted", "share-gone"));
+        cluster.loading.add("loading");
+        var expected = List.of(group("billing", 6), group("loading", 2), group("share-unreadable", 3));
+
+        backUp(writerOf(cluster));
+        assertEquals(expected, newest().groups());
+
+        cluster.isDown = true;
+        backUp(writerOf(cluster));
+        assertEquals(nowMs, newest().image().remoteLogs().clock().nowMs());
+        assertEquals(expected, newest().groups());
+        assertEquals(cluster.schemaLog, newest().schemas().records());
+    }
+
+    @Test
+    void noBackupIsTakenWhileThePreviousOneCannotBeRead() {
+        backUp(writer);
+        store.failsReads = true;
+        store.onPut = _ -> fail("it would lack what cannot be collected");
+
+        assertInstanceOf(StoreResult.Failed.class, backUp(writerOf(cluster)));
+    }
+
+    @Test
+    void theNewestGenerationsAreKeptAndALatePutDoesNoHarm() {
+        backUp(writer);
+        var first = store.objects.firstEntry();
+        for (int i = 0; i < 10; i++) backUp(writer);
+        assertEquals(BackupWriter.GENERATIONS, store.objects.size());
+
+        store.objects.put(first.getKey(), first.getValue());
+        assertEquals(1_000 + nowMs, newest().wallMs());
+        backUp(writer);
+        assertFalse(store.objects.containsKey(first.getKey()));
+    }
+
+    @Test
+    void backupsThatAreStoredWronglyNeitherCountNorDisplaceGoodOnes() {
+        backUp(writer);
+        var good = Set.copyOf(store.objects.keySet());
+        store.onPut = bytes -> Arrays.copyOf(bytes, bytes.length - 1);
+
+        for (int i = 0; i < 10; i++) assertInstanceOf(StoreResult.Failed.class, backUp(writer));
+
+        assertEquals(good, store.objects.keySet());
+    }
+
+    @Test
+    void theBackupBeforeADamagedOneIsRead() {
+        backUp(writer);
+        backUp(writer);
+        store.objects.lastEntry().getValue()[20] ^= 1;
+
+        assertEquals(1_001, newest().wallMs());
+        assertEquals(List.of(store.objects.lastKey() + ": its checksum is wrong"), search().damaged());
+    }
+
+    @Test
+    void aClockThatHasGoneBackIsAdvancedPastTheNewestBackup() {
+        nowMs = 100;
+        backUp(writer);
+        nowMs = 50;
+
+        assertEquals(StoreResult.of(new StoreClock(102, 0, 0)), backUp(writerOf(cluster)));
+        assertEquals(1, store.objects.size());
+    }
+
+    @Test
+    void aClusterThatHasLostTheStoreWritesAndDeletesNothing() {
+        backUp(writer);
+        var before = Set.copyOf(store.objects.keySet());
+        isOwner = false;
+
+        assertInstanceOf(StoreResult.Failed.class, backUp(writer));
+        assertEquals(before, store.objects.keySet());
+    }
+
+    @Test
+    void theBackupsOfThePredecessorCountOnlyUntilThereIsANewOneAndGoLater() {
+        var lost = new BackedUpCluster("lost");
+        lost.offsets.put("billing", 5L);
+        lost.setClock(500);
+        writerOf(lost).backUp(1);
+        assertEquals("lost", newest().image().clusterId());
+        cluster.isDown = true;
+
+        backUp(writer);
+        assertEquals(List.of(group("billing", 0)), newest().groups(), "as the restore has written them");
+        assertEquals("ours", newest().image().clusterId());
+        assertEquals(2, store.objects.size());
+
+        nowMs = 10_501;
+        backUp(writer);
+        assertTrue(store.objects.keySet().stream().allMatch(key -> key.startsWith("backups/ours/")));
+    }
+}

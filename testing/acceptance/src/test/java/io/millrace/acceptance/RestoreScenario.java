@@ -1,0 +1,215 @@
+package io.millrace.acceptance;
+
+import static io.millrace.acceptance.TestTopics.get;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// All data directories are lost, and a cluster comes back from its object store.
+@MillraceOnly("Kafka has no restore")
+class RestoreScenario {
+
+    private static final String TOKEN = "ab".repeat(32);
+
+    private final List<StoreNode> nodes = new ArrayList<>();
+    private final Map<String, String> settings = new HashMap<>();
+
+    @AfterEach
+    void stop() {
+        nodes.forEach(StoreNode::close);
+    }
+
+    private StoreNode start(String... options) {
+        nodes.add(new StoreNode(settings, options));
+        return nodes.getLast();
+    }
+
+    @Test
+    void aLostNodeComesBackWithAllButItsNewestRecords(@TempDir Path folder) throws Exception {
+        var url = "file://" + folder;
+        long maxLossMs = 3_000;
+        settings.put("object.store.max.loss.ms", "" + maxLossMs);
+        var lost = start("--object-store", url).awaitReady();
+        var state = new RestoredState(lost);
+        lost.run("topic", "create", "ticks");
+        var acknowledgedNs = produceFor(lost, Duration.ofMillis(maxLossMs + 500));
+        long lossNs = System.nanoTime();
+        lost.close();
+
+        var restored =
+                start("--restore-from", url, "--take-over", state.clusterId()).awaitReady();
+
+        state.assertGroups(restored);
+        state.assertIsIn(restored);
+        var ticks = restored.values("ticks");
+        long older = acknowledgedNs.stream()
+                .filter(timeNs -> lossNs - timeNs > maxLossMs * 1_000_000)
+                .count();
+        assertTrue(
+                older > 0 && ticks.size() >= older,
+                "%d records are back, %d are older than the bound".formatted(ticks.size(), older));
+        assertEquals(
+                IntStream.range(0, ticks.size()).mapToObj(Integer::toString).toList(), ticks);
+        assertLinesMatch(
+                List.of(
+                        "restored cluster \\Q%s from %s\\E, as of its backup of .*".formatted(state.clusterId(), url),
+                        "  topics: 3, views: 1, groups: 2, users: 1, ACLs: 1, records of the schema registry: \\d+",
+                        "  orders-0: offsets 0 to 2, up to 20.*Z",
+                        "  ticks-0: offsets 0 to %d, up to 20.*Z".formatted(ticks.size() - 1),
+                        "  no records in the store (not tiered, or nothing uploaded): local",
+                        ">> the banner >>"),
+                restored.process().lines());
+        restored.run("produce", "orders", "after");
+        assertEquals(List.of("o0", "o1", "o2", "after"), restored.values("orders"));
+    }
+
+    /// @return when each record was acknowledged
+    private static List<Long> produceFor(StoreNode node, Duration time) throws Exception {
+        var acknowledgedNs = new ArrayList<Long>();
+        try (var producer = node.producer(Map.of("linger.ms", 20))) {
+            do {
+                producer.send(new ProducerRecord<>("ticks", "" + acknowledgedNs.size()))
+                        .get();
+                acknowledgedNs.add(System.nanoTime());
+            } while (acknowledgedNs.getLast() - acknowledgedNs.getFirst() < time.toNanos());
+        }
+        return acknowledgedNs;
+    }
+
+    @Test
+    @Tag("full")
+    void aClusterIsFollowedAndThenReplacedWhileItRuns(@TempDir Path folder) throws Exception {
+        var url = "file://" + folder;
+        settings.put("object.store.max.loss.ms", "2000");
+        var old =
+                start("--object-store", url, "--token", TOKEN, "--new-cluster").awaitReady();
+        var second = start("--object-store", url, "--token", TOKEN, "--join", old.clusterAddress())
+                .awaitReady();
+        var state = new RestoredState(old);
+
+        var refused = start("--restore-from", url);
+        assertEquals(1, refused.process().awaitExit(Await.DEFAULT_TIMEOUT));
+        assertTrue(
+                refused.process().transcript().contains("add --take-over " + state.clusterId()),
+                refused.process()::transcript);
+        assertFalse(Files.exists(refused.dataDir()));
+
+        var readOnly = start("--restore-from", url, "--read-only").awaitReady();
+        Await.until("the first records", () -> readOnly.values("orders").equals(RestoredState.VALUES));
+        state.assertIsIn(readOnly);
+        assertRefusesWrites(readOnly);
+        assertFollows(old, readOnly);
+
+        var restored = restoreWithAKill(url, state.clusterId());
+        state.assertGroups(restored);
+        Await.until(
+                "the old cluster has stopped writing",
+                () -> old.process().transcript().contains("it belongs to cluster"));
+        old.close();
+        second.close();
+        state.assertIsIn(restored);
+        assertGrowsAndRestarts(restored, url);
+        Await.until(
+                "a record of the restored cluster",
+                () -> readOnly.values("orders").contains("after"));
+    }
+
+    private static void assertRefusesWrites(StoreNode readOnly) throws IOException {
+        try (var producer = readOnly.producer(Map.of());
+                var admin = readOnly.admin()) {
+            var refusal = assertThrows(
+                    ExecutionException.class,
+                    () -> producer.send(new ProducerRecord<>("orders", "x")).get());
+            var message = String.valueOf(assertInstanceOf(PolicyViolationException.class, refusal.getCause())
+                    .getMessage());
+            assertTrue(message.startsWith("orders is read-only"), message);
+            var deletion = admin.deleteRecords(Map.of(RestoredState.ORDERS, RecordsToDelete.beforeOffset(1)))
+                    .all();
+            assertInstanceOf(
+                    PolicyViolationException.class,
+                    assertThrows(ExecutionException.class, deletion::get).getCause());
+            assertEquals(List.of(), List.copyOf(get(admin.listGroups().all())));
+        }
+        assertEquals(
+                RestoredState.VALUES,
+                readOnly.run("consume", "orders", "--group", "own", "--from", "earliest", "--max", "3"));
+    }
+
+    private static void assertFollows(StoreNode source, StoreNode readOnly) throws IOException {
+        try (var admin = source.admin();
+                var follower = readOnly.admin()) {
+            get(admin.createTopics(List.of(RestoredState.topic("clicks", Map.of())))
+                    .all());
+            var schema =
+                    SchemaRequests.register(source.httpUri("/subjects/clicks-value/versions"), "{\"type\":\"int\"}");
+            source.run("produce", "clicks", "c0", "c1");
+            Await.until("a new topic", () -> get(follower.listTopics().names()).contains("clicks"));
+            Await.until("its records", () -> readOnly.values("clicks").equals(List.of("c0", "c1")));
+            assertEquals(
+                    SchemaRequests.id(schema),
+                    SchemaRequests.id(SchemaRequests.get(readOnly.httpUri("/subjects/clicks-value/versions/1"))));
+            get(admin.deleteRecords(Map.of(new TopicPartition("clicks", 0), RecordsToDelete.beforeOffset(1)))
+                    .all());
+            Await.until("a later start", () -> readOnly.values("clicks").equals(List.of("c1")));
+            get(admin.deleteTopics(List.of("clicks")).all());
+            Await.until(
+                    "a deleted topic", () -> !get(follower.listTopics().names()).contains("clicks"));
+        }
+    }
+
+    /// The first attempt is killed when it has metadata.
+    private StoreNode restoreWithAKill(String url, String oldCluster) {
+        var restored = start("--restore-from", url, "--take-over", oldCluster, "--token", TOKEN, "--new-cluster");
+        Await.until("the metadata log", () -> Files.exists(restored.dataDir().resolve("metadata")));
+        restored.restart();
+        return restored.awaitReady();
+    }
+
+    private void assertGrowsAndRestarts(StoreNode restored, String url) {
+        start("--restore-from", url, "--token", TOKEN, "--join", restored.clusterAddress())
+                .awaitReady();
+        try (var admin = restored.admin()) {
+            Await.until(
+                    "a second replica",
+                    () -> TestTopics.getValue(
+                                            get(admin.describeTopics(List.of("orders"))
+                                                    .allTopicNames()),
+                                            "orders")
+                                    .partitions()
+                                    .getFirst()
+                                    .isr()
+                                    .size()
+                            == 2);
+            restored.run("produce", "orders", "after");
+            get(admin.alterConsumerGroupOffsets("billing", Map.of(RestoredState.ORDERS, new OffsetAndMetadata(4)))
+                    .all());
+            restored.restart();
+            restored.awaitReady();
+            var offsets = get(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata());
+            assertEquals(4, TestTopics.getValue(offsets, RestoredState.ORDERS).offset(), "it has not restored again");
+        }
+    }
+}
