@@ -88,9 +88,11 @@ public final class TopicReader {
     private List<StoredMessage> fetchAll(KafkaSession kafka, int max) throws IOException, InterruptedException {
         var messages = new ArrayList<StoredMessage>();
         boolean hasAdvanced = true;
+        boolean isBehind = false;
         while (messages.isEmpty() && hasAdvanced) {
             missing = Errors.NONE;
             hasAdvanced = false;
+            isBehind = false;
             var byLeader = PartitionLeaders.group(kafka, topic, partitionsInTurn());
             if (byLeader.values().stream().mapToInt(List::size).sum() < positions.size()) {
                 if (kafka.image().readableTopic(topic).isEmpty())
@@ -99,10 +101,14 @@ public final class TopicReader {
             }
             for (var leader : byLeader.entrySet()) {
                 if (messages.size() >= max) break;
-                for (var data : fetch(kafka, leader.getKey(), leader.getValue(), max))
+                for (var data : fetch(kafka, leader.getKey(), leader.getValue(), max)) {
                     hasAdvanced |= take(kafka, data, max, messages);
+                    isBehind |= positions.getOrDefault(data.partitionIndex(), 0L) < data.lastStableOffset();
+                }
             }
         }
+        // no records although there are some: the leader is still loading them from its object store
+        if (messages.isEmpty() && isBehind && missing == Errors.NONE) missing = Errors.REQUEST_TIMED_OUT;
         return messages;
     }
 

@@ -167,6 +167,7 @@ public final class OffsetLookup {
                     UNKNOWN_TOPIC_OR_PARTITION,
                     OFFSET_NOT_AVAILABLE,
                     REPLICA_NOT_AVAILABLE,
+                    KAFKA_STORAGE_ERROR,
                     FENCED_LEADER_EPOCH,
                     UNKNOWN_LEADER_EPOCH,
                     REQUEST_TIMED_OUT -> true;
