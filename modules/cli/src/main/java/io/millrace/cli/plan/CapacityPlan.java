@@ -30,6 +30,7 @@ final class CapacityPlan {
     private static final double CPU_PER_GB_COPIED = 16.4;
 
     private static final double CPU_PER_GB_READ = 0.7;
+    private static final double CPU_PER_GB_UPLOADED = 3.0;
 
     /// What one consumer usually processes. A partition is read by one consumer of a group.
     private static final double PARTITION_BYTES_PER_SECOND = 10e6;
@@ -84,8 +85,20 @@ final class CapacityPlan {
                 "%s/s x %s x %s"
                         .formatted(
                                 formatBytes(in),
-                                DurationFormat.formatShort(workload.retention().toMillis()),
+                                DurationFormat.formatShort(
+                                        workload.diskRetention().toMillis()),
                                 CountFormat.format(workload.replicas(), "replica")));
+        int uploads = workload.hasStore() ? 1 : 0;
+        if (workload.hasStore())
+            add(
+                    "kept in the store",
+                    workload.storedBytes(),
+                    formatBytes(workload.storedBytes()),
+                    "%s/s x %s"
+                            .formatted(
+                                    formatBytes(in),
+                                    DurationFormat.formatShort(
+                                            workload.retention().toMillis())));
         double written = in * workload.replicas() * WRITES_PER_RECORD;
         addRate(
                 "written to disks",
@@ -94,20 +107,27 @@ final class CapacityPlan {
                         .formatted(formatBytes(in), CountFormat.format(workload.replicas(), "replica")));
         double received = in * workload.replicas();
         addRate("network to brokers", received, "from producers, and %d x to other replicas".formatted(copies));
-        double sent = in * (copies + workload.groups());
+        double sent = in * (copies + workload.groups() + uploads);
         addRate(
                 "network from brokers",
                 sent,
-                "%d x to other replicas, %d x to consumer groups".formatted(copies, workload.groups()));
-        double cores =
-                (in * CPU_PER_GB_PRODUCED + in * copies * CPU_PER_GB_COPIED + in * workload.groups() * CPU_PER_GB_READ)
-                        / GB;
+                "%d x to other replicas, %d x to consumer groups%s"
+                        .formatted(copies, workload.groups(), workload.hasStore() ? ", 1 x to the store" : ""));
+        double cores = (in * CPU_PER_GB_PRODUCED
+                        + in * copies * CPU_PER_GB_COPIED
+                        + in * workload.groups() * CPU_PER_GB_READ
+                        + in * uploads * CPU_PER_GB_UPLOADED)
+                / GB;
         add(
                 "busy cores",
                 cores,
                 "%.1f".formatted(cores),
-                "%s s for each GB produced, %s s copied, %s s read"
-                        .formatted(CPU_PER_GB_PRODUCED, CPU_PER_GB_COPIED, CPU_PER_GB_READ));
+                "%s s for each GB produced, %s s copied, %s s read%s"
+                        .formatted(
+                                CPU_PER_GB_PRODUCED,
+                                CPU_PER_GB_COPIED,
+                                CPU_PER_GB_READ,
+                                workload.hasStore() ? ", %s s uploaded".formatted(CPU_PER_GB_UPLOADED) : ""));
 
         need("disk space", workload.keptBytes(), machine.diskBytes(), MAX_DISK_SPACE_USE, "");
         need("disk writes", written, machine.diskBytesPerSecond(), MAX_USE, "/s");

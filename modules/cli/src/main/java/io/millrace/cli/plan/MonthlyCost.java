@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// What a plan costs in a month, by the prices in a property file.
 ///
@@ -16,13 +17,20 @@ import java.util.TreeSet;
 /// @param broker   for one machine without its disks
 /// @param diskTb   for 1 TB of disk
 /// @param copiedTb for 1 TB that replicas copy from each other, which are in different zones
-record MonthlyCost(String currency, double broker, double diskTb, double copiedTb) {
+/// @param storeTb  for 1 TB in an object store; null if the file does not say
+record MonthlyCost(
+        String currency,
+        double broker,
+        double diskTb,
+        double copiedTb,
+        @Nullable Double storeTb) {
 
     private static final String CURRENCY = "currency";
     private static final String BROKER = "broker";
     private static final String DISK_TB = "disk.tb";
     private static final String COPIED_TB = "copied.tb";
-    private static final Set<String> NAMES = Set.of(CURRENCY, BROKER, DISK_TB, COPIED_TB);
+    private static final String STORE_TB = "store.tb";
+    private static final Set<String> NAMES = Set.of(CURRENCY, BROKER, DISK_TB, COPIED_TB, STORE_TB);
 
     private static final double SECONDS_PER_MONTH = 365.25 * 86_400 / 12;
     private static final double TB = 1e12;
@@ -40,7 +48,8 @@ record MonthlyCost(String currency, double broker, double diskTb, double copiedT
                 prices.getProperty(CURRENCY, ""),
                 price(prices, BROKER),
                 price(prices, DISK_TB),
-                price(prices, COPIED_TB));
+                price(prices, COPIED_TB),
+                prices.containsKey(STORE_TB) ? price(prices, STORE_TB) : null);
     }
 
     private static double price(Properties prices, String name) {
@@ -66,6 +75,11 @@ record MonthlyCost(String currency, double broker, double diskTb, double copiedT
                 "cost of copying",
                 copiedTbPerMonth * copiedTb,
                 "%.0f TB between zones x %s".formatted(copiedTbPerMonth, money(copiedTb))));
+        if (workload.hasStore() && storeTb != null) {
+            double storedTb = workload.storedBytes() / TB;
+            figures.add(figure(
+                    "cost of the store", storedTb * storeTb, "%.0f TB x %s".formatted(storedTb, money(storeTb))));
+        }
         double sum = figures.stream().mapToDouble(Figure::value).sum();
         figures.add(figure("cost per month", sum, "all of these"));
         return figures;

@@ -29,8 +29,9 @@ import picocli.CommandLine.Option;
             "Sizes are decimal, as networks and disks are sold: 1 KB is 1000 bytes, 1 KiB is 1024.",
             "Examples: millrace plan --rate 1M/s --size 1KB --retention 7d --replicas 3 --groups 3",
             "          millrace plan --rate 1T/day --disk 100TB --prices prices.properties",
+            "          millrace plan --rate 1M/s --retention 90d --local-retention 6h",
             "The prices of a month, as a property file: currency, broker (a machine), disk.tb (1 TB of disk),",
-            "  copied.tb (1 TB between zones). examples/prices.properties has one to start with.",
+            "  copied.tb (1 TB between zones), store.tb (1 TB in an object store). See examples/prices.properties.",
             "JSON: {\"figures\":[{\"name\",\"value\",\"text\",\"reason\"}]}, in bytes, records and seconds"
         })
 public final class Plan extends CliCommand {
@@ -56,6 +57,13 @@ public final class Plan extends CliCommand {
             converter = RetentionConverter.class,
             description = "How long records are kept. Default: 7d.")
     private Duration retention = Duration.ofDays(7);
+
+    @Option(
+            names = "--local-retention",
+            paramLabel = "DURATION",
+            converter = RetentionConverter.class,
+            description = "With an object store: how long records also stay on the disks.")
+    private @Nullable Duration localRetention;
 
     @Option(names = "--replicas", paramLabel = "N", description = "Copies of each record. Default: 3.")
     private int replicas = 3;
@@ -115,7 +123,10 @@ public final class Plan extends CliCommand {
     public int run() throws Exception {
         validate();
         var cost = prices == null ? null : readPrices(prices);
-        var workload = new Workload(recordsPerSecond, recordBytes, retention, replicas, groups, compression);
+        if (cost != null && localRetention != null && cost.storeTb() == null)
+            throw CommandException.usage(prices + ": the price store.tb is missing");
+        var workload =
+                new Workload(recordsPerSecond, recordBytes, retention, replicas, groups, compression, localRetention);
         var machine = new BrokerMachine(cores, memoryBytes, diskBytes, diskBytesPerSecond, networkGigabits * 1e9 / 8);
         if (isMeasured) {
             note("measuring this machine");
@@ -132,6 +143,8 @@ public final class Plan extends CliCommand {
         if (recordsPerSecond <= 0 || recordBytes <= 0)
             throw CommandException.usage("--rate and --size must be above 0");
         if (retention.isZero()) throw CommandException.usage("--retention must be above 0");
+        if (localRetention != null && (localRetention.isZero() || localRetention.compareTo(retention) > 0))
+            throw CommandException.usage("--local-retention must be above 0, and at most --retention");
         if (replicas < 1 || replicas > 100) throw CommandException.usage("--replicas must be between 1 and 100");
         if (groups < 0 || groups > 10_000) throw CommandException.usage("--groups must be between 0 and 10000");
         if (!(compression >= 1 && compression <= 1_000))

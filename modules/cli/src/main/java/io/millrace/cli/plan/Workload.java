@@ -1,6 +1,7 @@
 package io.millrace.cli.plan;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// What a cluster has to do.
 ///
@@ -10,15 +11,37 @@ import java.time.Duration;
 /// @param replicas         the copies of each record
 /// @param groups           the consumer groups; each reads everything once
 /// @param compression      how many times smaller records are on the network and on disks; 1 without compression
+/// @param localRetention   how long records stay on the disks; null if there is no object store
 record Workload(
-        double recordsPerSecond, double recordBytes, Duration retention, int replicas, int groups, double compression) {
+        double recordsPerSecond,
+        double recordBytes,
+        Duration retention,
+        int replicas,
+        int groups,
+        double compression,
+        @Nullable Duration localRetention) {
 
     /// What producers send.
     double bytesPerSecond() {
         return recordsPerSecond * recordBytes / compression;
     }
 
+    boolean hasStore() {
+        return localRetention != null;
+    }
+
+    /// How long records are on the disks.
+    Duration diskRetention() {
+        return localRetention == null ? retention : localRetention;
+    }
+
+    /// On the disks of all brokers.
     double keptBytes() {
-        return bytesPerSecond() * retention.toSeconds() * replicas;
+        return bytesPerSecond() * diskRetention().toSeconds() * replicas;
+    }
+
+    /// The store has each record once.
+    double storedBytes() {
+        return hasStore() ? bytesPerSecond() * retention.toSeconds() : 0;
     }
 }

@@ -16,7 +16,7 @@ class CapacityPlanTest {
     private static final BrokerMachine MACHINE = new BrokerMachine(16, 64e9, 16e12, 2e9, 25e9 / 8);
 
     private static Workload workload(String rate, int replicas, int groups, double compression) {
-        return new Workload(DecimalSize.parseRate(rate), 1e3, Duration.ofDays(7), replicas, groups, compression);
+        return new Workload(DecimalSize.parseRate(rate), 1e3, Duration.ofDays(7), replicas, groups, compression, null);
     }
 
     private static Figure figure(List<Figure> figures, String name) {
@@ -49,6 +49,19 @@ class CapacityPlanTest {
                 2,
                 figure(CapacityPlan.of(workload("100/s", 1, 1, 1), MACHINE), "brokers")
                         .value());
+    }
+
+    /// 1 GB/s x 21600 s x 3 = 64.8 TB on disks; 1 GB/s x 90 x 86400 s = 7776 TB in the store, once.
+    @Test
+    void anObjectStoreHasTheHistoryOnceAndTheDisksOnlyTheTail() {
+        var workload = new Workload(1e6, 1e3, Duration.ofDays(90), 3, 1, 1, Duration.ofHours(6));
+        var figures = CapacityPlan.of(workload, MACHINE);
+        assertEquals(64.8e12, figure(figures, "kept").value(), 1);
+        assertEquals(7776e12, figure(figures, "kept in the store").value(), 1);
+        assertEquals(6, figure(figures, "brokers for disk space").value());
+        assertEquals(4e9, figure(figures, "network from brokers").value(), 1);
+        var cost = new MonthlyCost("EUR", 0, 0, 0, 20.0).of(workload, 7, MACHINE);
+        assertEquals(7776 * 20, figure(cost, "cost per month").value(), 0.01);
     }
 
     @Test
