@@ -374,3 +374,30 @@ tests:
     promql_expr_test:
       - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceVerifiesTooSlowly",alertstate="firing"})'}
       - {eval_time: 10m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceObjectStoreUnusable
+    interval: 1m
+    input_series:
+      - series: 'millrace_object_store_usable{job="millrace",instance="n1"}'
+        values: '1x9 0x9'
+    promql_expr_test:
+      - {eval_time: 14m, expr: &alert 'count(ALERTS{alertname="MillraceObjectStoreUnusable",alertstate="firing"})'}
+      - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceUploadsBehind
+    interval: 1m
+    input_series:
+      - series: 'millrace_object_store_upload_lag_seconds{job="millrace",instance="n1"}'
+        values: '210x9 400x9'
+    promql_expr_test:
+      - {eval_time: 14m, expr: &alert 'count(ALERTS{alertname="MillraceUploadsBehind",alertstate="firing"})'}
+      - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceBackupTooOld
+    interval: 1m
+    input_series:
+      - series: 'millrace_object_store_backup_age_seconds{job="millrace",instance="n1"}'
+        values: '30x9 400x9'
+    promql_expr_test:
+      - {eval_time: 14m, expr: &alert 'count(ALERTS{alertname="MillraceBackupTooOld",alertstate="firing"})'}
+      - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}

@@ -292,3 +292,27 @@ groups:
         annotations:
           summary: "{{ $labels.dir }} on {{ $labels.instance }} has data unverified for {{ $value | humanizeDuration }}"
           action: "Raise log.scrub.bytes.per.second: a pass should take a week or two at most."
+
+      - alert: MillraceObjectStoreUnusable
+        expr: millrace_object_store_usable{job="millrace"} == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the object store"
+          action: "`millrace storage status` says why. Old records cannot be read, and the disks fill up."
+
+      - alert: MillraceUploadsBehind
+        expr: millrace_object_store_upload_lag_seconds{job="millrace"} > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "records on {{ $labels.instance }} have waited {{ $value | humanizeDuration }} for their upload"
+          action: "`millrace storage status` names the topics, and the log the reason. Open transactions delay uploads."
+
+      - alert: MillraceBackupTooOld
+        expr: min(millrace_object_store_backup_age_seconds{job="millrace"}) > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the newest backup in the object store is {{ $value | humanizeDuration }} old"
+          action: "The log of the node with the lowest id has the reason. No object is deleted meanwhile."

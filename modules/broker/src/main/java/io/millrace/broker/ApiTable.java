@@ -24,6 +24,7 @@ import io.millrace.broker.admin.ListConfigResourcesHandler;
 import io.millrace.broker.admin.ListPartitionReassignmentsHandler;
 import io.millrace.broker.admin.MetadataHandler;
 import io.millrace.broker.admin.SecuritySettingChanges;
+import io.millrace.broker.admin.StorageHandler;
 import io.millrace.broker.admin.UnregisterBrokerHandler;
 import io.millrace.broker.admin.UpdateFeaturesHandler;
 import io.millrace.broker.admin.VoterHandlers;
@@ -249,7 +250,7 @@ public final class ApiTable {
                 0,
                 0,
                 new BalancePlanHandler(
-                        new ListPartitionReassignmentsHandler(),
+                        new StorageHandler(new ListPartitionReassignmentsHandler(), context.storageQueries()),
                         (plan, loop) -> context.quorum().peers().describeBalance(plan, loop)));
         register(ApiKeys.OFFSET_DELETE, 0, 0, new OffsetDeleteHandler(groups));
         register(ApiKeys.DESCRIBE_CLIENT_QUOTAS, 0, 1, new DescribeClientQuotasHandler());

@@ -28,6 +28,7 @@ import io.millrace.request.PartitionLookup;
 import io.millrace.request.ProducerIdAllocator;
 import io.millrace.request.SessionLimits;
 import io.millrace.request.login.DelegationTokenSecrets;
+import io.millrace.tiering.report.StorageQueries;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
@@ -53,6 +54,7 @@ public record BrokerContext(
         TransactionCoordinator transactions,
         ShareCoordinator shares,
         DelayedQueries delayedQueries,
+        StorageQueries storageQueries,
         EffectiveConfig configs,
         Supplier<List<DiskUsage>> logDirs,
         RequestLimits limits,

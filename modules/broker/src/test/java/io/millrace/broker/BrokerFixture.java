@@ -46,6 +46,7 @@ import io.millrace.request.NodeSettingsCheck;
 import io.millrace.request.RequestContext;
 import io.millrace.request.RequestMemory;
 import io.millrace.request.login.DelegationTokenSecrets;
+import io.millrace.tiering.report.StorageQueries;
 import io.millrace.wire.KafkaBatchCompressor;
 import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.KafkaBatchFilter;
@@ -283,6 +284,7 @@ public final class BrokerFixture implements AutoCloseable {
                 new ShareCoordinator(shardContext, shards, ShareCoordinatorConfig.defaults()),
                 new DelayRuntime(shardContext, shards, quorum, TestRequests.configs(Map.of()), Uuid::randomUuid)
                         .queries(),
+                new StorageQueries(shardContext, shards, null),
                 TestRequests.configs(Map.of()),
                 () -> List.of(new DiskUsage(dir, -1, -1, logDirectory.status())),
                 new BrokerContext.RequestLimits(1 << 20, 10, 10, 2_000, true),

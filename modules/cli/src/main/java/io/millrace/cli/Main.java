@@ -22,6 +22,7 @@ import io.millrace.cli.quota.QuotaCommands;
 import io.millrace.cli.records.Consume;
 import io.millrace.cli.records.Produce;
 import io.millrace.cli.schema.SchemaCommands;
+import io.millrace.cli.storage.StorageCommands;
 import io.millrace.cli.topic.TopicCommands;
 import io.millrace.cli.txn.TxnCommands;
 import io.millrace.cli.user.UserCommands;
@@ -103,6 +104,7 @@ public final class Main {
         commands.put("dlq", DlqCommands::new);
         commands.put("cluster", ClusterCommands::new);
         commands.put("node", NodeCommands::new);
+        commands.put("storage", StorageCommands::new);
         commands.put("user", UserCommands::new);
         commands.put("cert", CertificateCommands::new);
         commands.put("config", ConfigCommands::new);

@@ -66,6 +66,11 @@ public final class PartitionTiers {
                 && replication.image().level().includes(ClusterLevel.OBJECT_STORAGE);
     }
 
+    /// Internal topics and schemas stay on the disks.
+    public boolean mayBeTiered() {
+        return mayBeTiered;
+    }
+
     public TopicTiering settings() {
         return partition.config().tiering();
     }

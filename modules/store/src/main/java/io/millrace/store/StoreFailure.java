@@ -16,4 +16,9 @@ public record StoreFailure(Kind kind, String message) {
         /// The bytes are not as expected: too few, too many, or with a wrong checksum.
         INVALID
     }
+
+    /// Whether the store works, but the object is missing or corrupt.
+    public boolean isOfObject() {
+        return kind == Kind.NOT_FOUND || kind == Kind.INVALID;
+    }
 }

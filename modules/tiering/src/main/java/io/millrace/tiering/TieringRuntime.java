@@ -14,6 +14,7 @@ import io.millrace.tiering.access.TieringConfig;
 import io.millrace.tiering.backup.Backups;
 import io.millrace.tiering.lead.DeletedTopics;
 import io.millrace.tiering.lead.ShardTiering;
+import io.millrace.tiering.report.StorageQueries;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
@@ -113,6 +114,11 @@ public final class TieringRuntime {
         return partitions.all().stream()
                 .mapToLong(tiering -> tiering.reader().cacheBytes())
                 .sum();
+    }
+
+    /// What operators may ask about.
+    public StorageQueries.Store forQueries() {
+        return new StorageQueries.Store(store, partitions);
     }
 
     public ShardTiering of(Shard shard) {

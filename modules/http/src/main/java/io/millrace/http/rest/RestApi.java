@@ -13,6 +13,7 @@ import io.millrace.http.rest.cluster.ClusterChangeRoutes;
 import io.millrace.http.rest.cluster.ClusterRoutes;
 import io.millrace.http.rest.cluster.PartitionRecoveryRoute;
 import io.millrace.http.rest.cluster.QuorumRoute;
+import io.millrace.http.rest.cluster.StorageRoutes;
 import io.millrace.http.rest.deadletter.DeadLetterRoutes;
 import io.millrace.http.rest.deadletter.RedriveRoute;
 import io.millrace.http.rest.group.GroupMembers;
@@ -143,6 +144,8 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("PATCH", "cluster", none, ClusterChangeRoutes::changeCluster);
         routes.add("POST", "partitions/recover", none, PartitionRecoveryRoute::handle);
         routes.add("GET", "quorum", none, QuorumRoute::describe);
+        routes.add("GET", "storage", none, StorageRoutes::status);
+        routes.add("POST", "storage/verify", none, StorageRoutes::verify);
         routes.add("GET", "metrics/history", Set.of("hours"), metrics::history);
         routes.add("GET", "metrics/topics", none, metrics::topics);
     }

@@ -16,6 +16,7 @@ const PAGES = {
   groups: () => import('./groups.js'),
   group: () => import('./group.js'),
   nodes: () => import('./nodes.js'),
+  storage: () => import('./storage.js'),
   schemas: () => import('./schemas.js'),
   users: () => import('./users.js'),
 };

@@ -36,6 +36,7 @@ import io.millrace.request.login.PasswordChecks;
 import io.millrace.request.login.SaslLogin;
 import io.millrace.rpc.PeerHandler;
 import io.millrace.tiering.TieringRuntime;
+import io.millrace.tiering.report.StorageQueries;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -123,6 +124,7 @@ public record BrokerRuntime(
                 transactions,
                 shares,
                 delays.queries(),
+                new StorageQueries(context, shards, tiering == null ? null : tiering.forQueries()),
                 configs,
                 config.logDirs(),
                 config.requestLimits(),

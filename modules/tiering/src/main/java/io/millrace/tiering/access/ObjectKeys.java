@@ -66,6 +66,13 @@ public final class ObjectKeys {
                 new Uuid(HexFormat.fromHexDigitsToLong(match.group(1)), HexFormat.fromHexDigitsToLong(match.group(2))));
     }
 
+    /// The partition that the key of an object belongs to; empty if it belongs to none.
+    public static Optional<PartitionId> partitionOf(String key) {
+        var parts = key.split("/", -1);
+        if (parts.length != 4 || !parts[2].matches("0|[1-9][0-9]{0,8}")) return Optional.empty();
+        return topicOf(key).map(topic -> new PartitionId(topic, Integer.parseInt(parts[2])));
+    }
+
     /// The id in the last part of a key; empty if no node writes such a name.
     public static Optional<ObjectId> idOf(String key) {
         var match = NAME.matcher(key.substring(key.lastIndexOf('/') + 1));

@@ -8,6 +8,7 @@ import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.read.NamedObjects;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.WriteContext;
+import java.util.Optional;
 
 /// Finds the objects of a partition that no manifest names, and none can: those of earlier leader epochs, and
 /// those of this leader's changes that have ended. The listing only says what to look at; it proves nothing.
@@ -38,7 +39,7 @@ final class OrphanSweep {
 
     private Promise<StoreResult<Boolean>> collect(Listing page, NamedObjects named) {
         for (var entry : page.entries()) {
-            boolean isOrphan = entry.key().startsWith(ObjectKeys.prefix(leadership.id()))
+            boolean isOrphan = ObjectKeys.partitionOf(entry.key()).equals(Optional.of(leadership.id()))
                     && ObjectKeys.idOf(entry.key())
                             .filter(id -> leadership.ids().isBefore(id, endedIds) && !named.contains(id))
                             .isPresent();

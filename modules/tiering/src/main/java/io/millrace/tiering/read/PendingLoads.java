@@ -96,8 +96,7 @@ final class PendingLoads {
     }
 
     private void onFailure(Partition partition, Load load, StoreFailure failure) {
-        boolean isMiss = failure.kind() == StoreFailure.Kind.NOT_FOUND || failure.kind() == StoreFailure.Kind.INVALID;
-        load.misses = isMiss ? load.misses + 1 : 0;
+        load.misses = failure.isOfObject() ? load.misses + 1 : 0;
         load.failures++;
         load.retryNs = access.nowNs() + Math.min(access.backoffNs(load.failures), TimeUnit.SECONDS.toNanos(2));
         if (load.misses == LOST_AFTER_MISSES) {

@@ -1,0 +1,94 @@
+package io.millrace.client.storage;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.client.UnansweredException;
+import io.millrace.metadata.storage.StorageCodec;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
+import io.millrace.wire.StorageField;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Asks nodes about the object store. Methods throw a [ClientException] if the cluster refuses.
+public final class StorageRequests {
+
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+
+    /// A step takes two seconds, and may then wait for a slow store.
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final int METADATA_VERSION = 12;
+    private static final String SUBJECT = "the object store";
+
+    private final RequestSender kafka;
+
+    public StorageRequests(RequestSender kafka) {
+        this.kafka = kafka;
+    }
+
+    /// Asks every node that is up.
+    public StorageStatus status() throws IOException, InterruptedException {
+        var request = new MetadataRequestData().setTopics(List.of());
+        var brokers = kafka.send(
+                        kafka.nodeId(),
+                        ApiKeys.METADATA,
+                        METADATA_VERSION,
+                        request,
+                        MetadataResponseData.class,
+                        STATUS_TIMEOUT)
+                .brokers();
+        var nodes = new ArrayList<StorageAnswer.NodeStatus>();
+        var silent = new ArrayList<Integer>();
+        for (int node : brokers.stream().map(broker -> broker.nodeId()).sorted().toList()) {
+            try {
+                ask(node, new StorageQuery.Status(), STATUS_TIMEOUT)
+                        .ifPresentOrElse(
+                                answer -> nodes.add((StorageAnswer.NodeStatus) answer), () -> silent.add(node));
+            } catch (UnansweredException _) {
+                silent.add(node);
+            }
+        }
+        return new StorageStatus(nodes, silent);
+    }
+
+    /// One step of a verification, at any node.
+    public StorageAnswer.Verified verify(StorageQuery.Verify step) throws IOException, InterruptedException {
+        return (StorageAnswer.Verified) ask(kafka.nodeId(), step, STEP_TIMEOUT)
+                .orElseThrow(() -> ClientException.refused(
+                        Errors.UNSUPPORTED_VERSION,
+                        Optional.of("node %d is of a release without object storage".formatted(kafka.nodeId())),
+                        SUBJECT));
+    }
+
+    /// Empty if the node is of a release that does not know the question.
+    private Optional<StorageAnswer> ask(int node, StorageQuery query, Duration timeout)
+            throws IOException, InterruptedException {
+        var request = StorageField.add(
+                StorageCodec.encode(query), new ListPartitionReassignmentsRequestData().setTopics(List.of()));
+        var response = kafka.send(
+                node,
+                ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                0,
+                request,
+                ListPartitionReassignmentsResponseData.class,
+                timeout);
+        var code = Errors.forCode(response.errorCode());
+        if (code != Errors.NONE)
+            throw ClientException.refused(
+                    code, Optional.ofNullable(response.errorMessage()).filter(text -> !text.isEmpty()), SUBJECT);
+        var answer = StorageField.find(response).map(StorageCodec::decodeAnswer);
+        if (answer.orElse(null) instanceof StorageAnswer.Failed(var failure, var reason))
+            throw ClientException.refused(failure, Optional.of(reason), SUBJECT);
+        return answer;
+    }
+}

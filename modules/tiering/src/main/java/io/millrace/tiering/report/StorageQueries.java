@@ -1,0 +1,129 @@
+package io.millrace.tiering.report;
+
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.Promise;
+import io.millrace.model.storage.PartitionStorage;
+import io.millrace.model.storage.PartitionStorage.Tiering;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
+import io.millrace.replica.Partition;
+import io.millrace.replica.PerShard;
+import io.millrace.replica.Shard;
+import io.millrace.replica.ShardContext;
+import io.millrace.replica.Shards;
+import io.millrace.tiering.access.MeteredStore;
+import io.millrace.tiering.lead.ShardTiering;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Answers the questions of operators about the object store, also on a node that has none.
+public final class StorageQueries {
+
+    /// The store of a node.
+    public record Store(MeteredStore requests, PerShard<ShardTiering> loops) {}
+
+    private final ShardContext context;
+    private final Shards shards;
+    private final @Nullable Store store;
+    private final @Nullable PerShard<OrphanSearch> orphanSearches;
+    private final long startNs;
+
+    /// @param store null if the node has none
+    public StorageQueries(ShardContext context, Shards shards, @Nullable Store store) {
+        this.context = context;
+        this.shards = shards;
+        this.store = store;
+        this.orphanSearches = store == null
+                ? null
+                : new PerShard<>(
+                        shards,
+                        shard -> new OrphanSearch(store.loops().of(shard).context()));
+        this.startNs = context.clock().monotonicNs();
+    }
+
+    /// Runs on the loop of `shard`, and completes there.
+    public Promise<StorageAnswer> answer(Shard shard, StorageQuery query) {
+        return switch (query) {
+            case StorageQuery.Status() -> status(shard);
+            case StorageQuery.Verify verify ->
+                store == null || orphanSearches == null
+                        ? Promise.completed(new StorageAnswer.Failed(
+                                Errors.INVALID_CONFIG,
+                                "node %d has no object store: start it with --object-store"
+                                        .formatted(context.nodeId())))
+                        : new VerificationStep(store.loops().of(shard).context(), orphanSearches.of(shard), verify)
+                                .run();
+        };
+    }
+
+    private Promise<StorageAnswer> status(Shard caller) {
+        var ofLoops = shards.all().stream()
+                .map(shard -> shards.call(
+                        shard, caller, _ -> Promise.completed(ledPartitions(shard)), List::<PartitionStorage>of))
+                .toList();
+        return Promise.allOf(ofLoops)
+                .map(all -> status(caller, all.stream().flatMap(List::stream).toList()));
+    }
+
+    private StorageAnswer status(Shard shard, List<PartitionStorage> partitions) {
+        long backupWallMs = shard.image().remoteLogs().clock().backupWallMs();
+        if (store == null)
+            return new StorageAnswer.NodeStatus(
+                    context.nodeId(), "", false, "", backupWallMs, StorageAnswer.Usage.NONE, partitions);
+        var access = store.loops().of(shard).context().access();
+        var requests = store.requests().usage();
+        var usage = new StorageAnswer.Usage(
+                TimeUnit.NANOSECONDS.toMillis(access.nowNs() - startNs),
+                requests.writes(),
+                requests.reads(),
+                requests.failures(),
+                requests.uploadedBytes(),
+                requests.downloadedBytes(),
+                store.loops().all().stream()
+                        .mapToLong(loop -> loop.reader().cacheBytes())
+                        .sum());
+        var problem = shard.image().level().includes(ClusterLevel.OBJECT_STORAGE)
+                ? access.check().status().problem()
+                : "the upgrade of the cluster is not complete; type: millrace cluster upgrade";
+        return new StorageAnswer.NodeStatus(
+                context.nodeId(),
+                access.store().location(),
+                access.config().isReadOnly(),
+                problem,
+                backupWallMs,
+                usage,
+                partitions);
+    }
+
+    /// Runs on the loop of `shard`.
+    private List<PartitionStorage> ledPartitions(Shard shard) {
+        return shard.partitions().stream()
+                .filter(partition -> partition.isLeader() && partition.tiers().mayBeTiered())
+                .map(partition -> describe(
+                        partition, store == null ? 0 : store.loops().of(shard).uploadLagMs(partition.id())))
+                .toList();
+    }
+
+    private static PartitionStorage describe(Partition partition, long uploadLagMs) {
+        var tiers = partition.tiers();
+        var objects = tiers.remote().objects();
+        long start = partition.logStartOffset();
+        var tiering = tiers.isEnabled() && !tiers.settings().isCopyDisabled()
+                ? Tiering.ON
+                : tiers.isTiered() ? Tiering.PAUSED : Tiering.OFF;
+        return new PartitionStorage(
+                partition.topic(),
+                partition.id().index(),
+                tiering,
+                new OffsetRange(start, Math.max(start, partition.highWatermark())),
+                tiers.localStartOffset(),
+                Math.max(start, tiers.remote().endOffset()),
+                partition.metrics().sizeBytes(),
+                tiers.remote().bytes(),
+                objects == null ? 0 : objects.objectCount(),
+                uploadLagMs);
+    }
+}

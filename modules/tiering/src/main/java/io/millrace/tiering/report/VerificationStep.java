@@ -1,0 +1,210 @@
+package io.millrace.tiering.report;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageFinding;
+import io.millrace.model.storage.StorageQuery;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.Page;
+import io.millrace.tiering.format.RemoteObject;
+import io.millrace.tiering.write.WriteContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+
+/// One step of `millrace storage verify`, of about two seconds. The node keeps no state between steps.
+///
+/// An object that a manifest names is checked by reading its last byte, or all of its chunks: a listing proves
+/// nothing.
+final class VerificationStep {
+
+    private static final long DURATION_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final int MAX_FINDINGS = 1_000;
+
+    /// So many objects are checked at the same time, unless they are downloaded.
+    private static final int MAX_PROBES = 16;
+
+    private final WriteContext context;
+    private final StoreAccess access;
+    private final OrphanSearch orphans;
+    private final StorageQuery.Verify query;
+    private final ClusterImage image;
+    private final List<StorageFinding> findings = new ArrayList<>();
+    private final long startNs;
+    private Cursor cursor = new Cursor.End();
+    private long objectCount;
+    private long bytes;
+
+    VerificationStep(WriteContext context, OrphanSearch orphans, StorageQuery.Verify query) {
+        this.context = context;
+        this.access = context.access();
+        this.orphans = orphans;
+        this.query = query;
+        this.image = access.image();
+        this.startNs = access.nowNs();
+    }
+
+    Promise<StorageAnswer> run() {
+        var parsed = Cursor.parse(query.cursor());
+        if (parsed.isEmpty()) return failed(Errors.INVALID_REQUEST, "the cursor is not that of an earlier step");
+        var only = image.topic(query.topic());
+        if (!query.topic().isEmpty() && only.isEmpty())
+            return failed(Errors.UNKNOWN_TOPIC_OR_PARTITION, "topic %s does not exist".formatted(query.topic()));
+        cursor = parsed.get();
+        var topics = new TreeMap<String, Topic>();
+        for (var topic : only.isPresent() ? List.of(only.get()) : image.topics()) topics.put(topic.name(), topic);
+        var prefix = only.map(topic -> ObjectKeys.prefix(topic.id())).orElse(ObjectKeys.TOPICS);
+        return Steps.whileTrue(this::mayContinue, () -> switch (cursor) {
+                    case Cursor.Named named -> checkNext(topics, named);
+                    case Cursor.Listed(var after) -> listNext(prefix, after);
+                    case Cursor.End() -> Steps.done();
+                })
+                .flatMap(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
+                        ? failed(
+                                Errors.KAFKA_STORAGE_ERROR,
+                                "the object store %s cannot be read: %s"
+                                        .formatted(access.store().location(), failure.message()))
+                        : Promise.<StorageAnswer>completed(
+                                new StorageAnswer.Verified(objectCount, bytes, findings, cursor.text())));
+    }
+
+    private static Promise<StorageAnswer> failed(Errors code, String reason) {
+        return Promise.completed(new StorageAnswer.Failed(code, reason));
+    }
+
+    private boolean mayContinue() {
+        return !(cursor instanceof Cursor.End)
+                && findings.size() < MAX_FINDINGS
+                && access.nowNs() - startNs < DURATION_NS;
+    }
+
+    private Promise<StoreResult<Boolean>> listNext(String prefix, String after) {
+        return StoreResult.then(access.store().list(prefix, after, access.loop()), page -> {
+            cursor = page.hasMore() ? new Cursor.Listed(page.lastKey()) : new Cursor.End();
+            return Steps.forEach(page.entries(), entry -> orphans.check(image, entry, findings::add));
+        });
+    }
+
+    /// Checks some objects of one partition, or moves the cursor to the next partition.
+    private Promise<StoreResult<Boolean>> checkNext(NavigableMap<String, Topic> topics, Cursor.Named at) {
+        var topic = topics.get(at.topic());
+        if (topic == null || at.partition() >= topic.partitions().size()) {
+            var next = topics.higherKey(at.topic());
+            cursor = next == null ? new Cursor.Listed("") : new Cursor.Named(next, 0, 0);
+            return Steps.done();
+        }
+        var id = new PartitionId(topic.id(), at.partition());
+        var summary = image.remoteLogs().of(id).objects();
+        if (summary == null || at.offset() >= summary.offsets().end()) {
+            cursor = new Cursor.Named(at.topic(), at.partition() + 1, 0);
+            return Steps.done();
+        }
+        var key = ObjectKeys.of(id, summary.manifest().id(), ObjectKeys.Kind.MANIFEST);
+        // from the store, even if it is in memory: the next leader needs it
+        if (at.offset() == 0) context.manifests().forget(summary.manifest());
+        return read(
+                () -> context.manifests().load(id, summary.manifest()),
+                new Subject(at, key, summary.manifest().sizeBytes(), summary.offsets()),
+                manifest -> checkPage(id, at, manifest.pagesFrom(at.offset()).getFirst()));
+    }
+
+    private Promise<StoreResult<Boolean>> checkPage(PartitionId id, Cursor.Named at, Page page) {
+        if (!(page instanceof Page.Stored(var ref, var totals)))
+            return checkObjects(id, at, ((Page.Inline) page).objects());
+        if (at.offset() <= totals.offsets().first()) context.manifests().forget(ref);
+        var subject =
+                new Subject(at, ObjectKeys.of(id, ref.id(), ObjectKeys.Kind.PAGE), ref.sizeBytes(), totals.offsets());
+        return read(() -> context.manifests().load(id, page), subject, objects -> checkObjects(id, at, objects));
+    }
+
+    private Promise<StoreResult<Boolean>> checkObjects(PartitionId id, Cursor.Named at, List<RemoteObject> objects) {
+        var next = Manifest.objectsFrom(objects, at.offset()).stream()
+                .limit(query.isDeep() ? 1 : MAX_PROBES)
+                .toList();
+        var checks = next.stream().map(object -> check(id, at, object)).toList();
+        return allOf(checks)
+                .map(result ->
+                        result.map(_ -> advance(at, next.getLast().offsets().end())));
+    }
+
+    private Promise<StoreResult<Boolean>> check(PartitionId id, Cursor.Named at, RemoteObject object) {
+        var subject = new Subject(
+                at, ObjectKeys.of(id, object.id(), ObjectKeys.Kind.LOG), object.sizeBytes(), object.offsets());
+        if (object.isLost())
+            findings.add(
+                    subject.finding(StorageFinding.Kind.CORRUPT, "they were corrupt on the disk before their upload"));
+        if (object.chunks().isEmpty()) return Steps.done();
+        objectCount++;
+        bytes += object.sizeBytes();
+        Supplier<Promise<StoreResult<Boolean>>> request = query.isDeep()
+                ? () -> allOf(object.locations().stream()
+                        .map(location -> context.downloads().download(id, location, _ -> true))
+                        .toList())
+                : () -> access.store()
+                        .get(subject.key(), object.sizeBytes() - 1, 1, access.loop())
+                        .map(result -> result.map(_ -> true));
+        return read(request, subject, _ -> Steps.done());
+    }
+
+    private static Promise<StoreResult<Boolean>> allOf(List<Promise<StoreResult<Boolean>>> running) {
+        return Promise.allOf(running).flatMap(results -> Steps.forEach(results, Promise::completed));
+    }
+
+    /// An object, and the offsets that cannot be read without it.
+    private record Subject(Cursor.Named at, String key, long sizeBytes, OffsetRange offsets) {
+
+        StorageFinding finding(StorageFinding.Kind kind, String reason) {
+            return new StorageFinding(
+                    kind,
+                    key,
+                    sizeBytes,
+                    "offsets %d to %d of %s-%d cannot be read: %s"
+                            .formatted(offsets.first(), offsets.end() - 1, at.topic(), at.partition(), reason));
+        }
+    }
+
+    /// Reads an object, a second time if that fails. If it is missing or corrupt, that is a finding, and the
+    /// cursor moves past its offsets.
+    private <T> Promise<StoreResult<Boolean>> read(
+            Supplier<Promise<StoreResult<T>>> request,
+            Subject subject,
+            Function<T, Promise<StoreResult<Boolean>>> next) {
+        return request.get()
+                .flatMap(first -> first instanceof StoreResult.Success<T> ? Promise.completed(first) : request.get())
+                .flatMap(result -> switch (result) {
+                    case StoreResult.Success<T>(var value) -> next.apply(value);
+                    case StoreResult.Failed<T>(var failure) -> Promise.completed(report(subject, failure));
+                });
+    }
+
+    private StoreResult<Boolean> report(Subject subject, StoreFailure failure) {
+        switch (failure.kind()) {
+            case NOT_FOUND ->
+                findings.add(subject.finding(StorageFinding.Kind.MISSING, "the store has no such object"));
+            case INVALID -> findings.add(subject.finding(StorageFinding.Kind.CORRUPT, failure.message()));
+            case UNAVAILABLE, REFUSED -> {
+                return new StoreResult.Failed<>(failure);
+            }
+        }
+        return StoreResult.of(advance(subject.at(), subject.offsets().end()));
+    }
+
+    private boolean advance(Cursor.Named at, long offset) {
+        cursor = new Cursor.Named(at.topic(), at.partition(), offset);
+        return true;
+    }
+}
