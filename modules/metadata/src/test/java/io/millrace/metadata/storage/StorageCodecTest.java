@@ -1,0 +1,47 @@
+package io.millrace.metadata.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.millrace.metadata.image.UnreadableRecordException;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.storage.PartitionStorage;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageFinding;
+import io.millrace.model.storage.StorageQuery;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+class StorageCodecTest {
+
+    @Test
+    void queriesAreDecodedAsEncoded() {
+        for (var query : List.of(new StorageQuery.Status(), new StorageQuery.Verify("orders", true, "listed/ä")))
+            assertEquals(query, StorageCodec.decodeQuery(ByteBuffer.wrap(StorageCodec.encode(query))));
+    }
+
+    @Test
+    void answersAreDecodedAsEncoded() {
+        var partition = new PartitionStorage(
+                "orders", 1, PartitionStorage.Tiering.PAUSED, new OffsetRange(2, 30), 4, 5, 6, 7, 8, 9);
+        var answers = List.of(
+                new StorageAnswer.NodeStatus(
+                        1, "s3://b", true, "down", 2, new StorageAnswer.Usage(3, 4, 5, 6, 7, 8, 9), List.of(partition)),
+                new StorageAnswer.Verified(
+                        1, 2, List.of(new StorageFinding(StorageFinding.Kind.CORRUPT, "key", 3, "why")), "next"),
+                new StorageAnswer.Failed(Errors.KAFKA_STORAGE_ERROR, "why"));
+        for (var answer : answers)
+            assertEquals(answer, StorageCodec.decodeAnswer(ByteBuffer.wrap(StorageCodec.encode(answer))));
+    }
+
+    @Test
+    void aQueryThatIsCutShortIsRefused() {
+        var bytes = StorageCodec.encode(new StorageQuery.Verify("orders", true, "x"));
+        for (int length = 0; length < bytes.length; length++) {
+            var part = ByteBuffer.wrap(bytes, 0, length);
+            assertThrows(UnreadableRecordException.class, () -> StorageCodec.decodeQuery(part));
+        }
+    }
+}

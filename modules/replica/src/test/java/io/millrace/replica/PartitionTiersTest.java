@@ -1,0 +1,183 @@
+package io.millrace.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.metadata.image.ObjectRef;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A leader with three segments of three records each, and a store that the tests describe in the image.
+class PartitionTiersTest {
+
+    private static final PartitionId ID = new PartitionId(ReplicaFixture.ORDERS, 0);
+
+    /// A store whose downloads never end.
+    private static final class SilentStore implements RemoteReader {
+
+        @Override
+        public Result read(Partition partition, Request request) {
+            return new Result.Missing(new ReadResult.Download(new Promise<>(), 0));
+        }
+
+        @Override
+        public Promise<TimeResult> findByTime(Partition partition, long timestampMs, OffsetRange offsets) {
+            return new Promise<>();
+        }
+    }
+
+    private final ReplicaFixture node;
+    private long version;
+
+    PartitionTiersTest(@TempDir Path dir) throws IOException {
+        node = new ReplicaFixture(dir);
+        node.shards.setRemoteReaders(new PerShard<>(node.shards, _ -> new SilentStore()));
+        node.change(new MetadataRecord.FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.OBJECT_STORAGE.number()));
+        var partition = node.orders("remote.storage.enable", "true", "segment.ms", "1000");
+        for (int i = 0; i < 3; i++) {
+            node.loop.advanceTime(2_000);
+            partition.append(node.batch(), (short) -1, () -> {});
+            node.runUntilIdle();
+        }
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private Partition partition() {
+        node.runUntilIdle();
+        return Objects.requireNonNull(node.shard.partitionIfOpen(ID.topicId(), 0));
+    }
+
+    private void commit(long start, long end, int lastEpoch, long compactedEnd) {
+        var objects = new ManifestSummary(
+                new ObjectRef(new ObjectId(0, end), 1, 1),
+                new OffsetRange(0, end),
+                lastEpoch,
+                1,
+                1,
+                new ManifestSummary.Oldest(end, 1, 1),
+                new ManifestSummary.Compaction(compactedEnd, 0, 0, ManifestSummary.NEVER));
+        node.change(new MetadataRecord.RemoteLogSet(ID, new RemoteLog(++version, start, objects)));
+    }
+
+    private ReadResult read(long offset) {
+        var result = partition().read(offset, 1_000, -1, true);
+        ReplicaFixture.release(result);
+        return result;
+    }
+
+    private void lead(int epoch) {
+        var nodes = List.of(ReplicaFixture.NODE);
+        node.change(new MetadataRecord.PartitionChanged(
+                ID.topicId(), 0, new PartitionState(nodes, nodes, List.of(), ReplicaFixture.NODE, epoch, epoch)));
+    }
+
+    @Test
+    void aSegmentGoesOnlyWhenAllOfItIsCommittedInTheStore() {
+        node.configure("local.retention.bytes", "0");
+        partition().maintenance().applyRetention();
+        assertEquals(0, partition().tiers().localStartOffset());
+        assertEquals(Optional.empty(), partition().tiers().oldestUploadedSegment());
+        commit(0, 5, 0, 0);
+        assertEquals(3, partition().tiers().localStartOffset());
+        assertEquals(0, partition().logStartOffset());
+    }
+
+    @Test
+    void aReadBeforeTheLocalStartIsADownloadAndOnlyADeletedOffsetIsOutOfRange() {
+        node.configure("local.retention.bytes", "0");
+        commit(1, 6, 0, 0);
+        assertInstanceOf(ReadResult.Download.class, read(1));
+        assertInstanceOf(ReadResult.Download.class, read(5));
+        assertEquals(new ReadResult.Refused(Errors.OFFSET_OUT_OF_RANGE, 9, 1), read(0));
+        assertFalse(read(6) instanceof ReadResult.Download);
+    }
+
+    @Test
+    void recordsThatAreCompactedInTheStoreAreNotReadFromTheDisk() {
+        commit(0, 6, 0, 3);
+        assertInstanceOf(ReadResult.Download.class, read(2));
+        assertFalse(read(3) instanceof ReadResult.Download);
+    }
+
+    @Test
+    void aTieredLogIsNotCompactedOnTheDisk() {
+        node.configure("cleanup.policy", "compact");
+        assertFalse(partition().maintenance().isCompacted());
+        node.configure("remote.storage.enable", "false");
+        assertTrue(partition().maintenance().isCompacted());
+    }
+
+    @Test
+    void aDeletionCountsWhenTheImageHasIt() throws IOException {
+        node.configure("local.retention.bytes", "0");
+        commit(0, 6, 0, 0);
+        assertEquals(Optional.of(4L), partition().deletions().deleteBefore(4));
+        var deleted = partition().deletions().whenDeletedOnReplicas(4, 60_000);
+        assertEquals(0, partition().logStartOffset());
+        assertFalse(deleted.isDone());
+        commit(4, 6, 0, 0);
+        assertEquals(4, partition().logStartOffset());
+        assertEquals(Errors.NONE, deleted.value());
+    }
+
+    @Test
+    void anEmptyFollowerBeginsAtTheSegmentInWhichTheStoreEnds() {
+        commit(0, 7, 0, 0);
+        var empty = partition().read(new ReadContext.Follower(2, 1, 0, -1), 0, 1_000, true);
+        assertEquals(new ReadResult.Refused(Errors.OFFSET_OUT_OF_RANGE, 9, 6), empty);
+        var littleBehind = partition().read(new ReadContext.Follower(2, 1, 0, 0), 3, 1_000, true);
+        ReplicaFixture.release(littleBehind);
+        assertFalse(littleBehind instanceof ReadResult.Refused);
+    }
+
+    @Test
+    void aLeaderWithTheSameRecordsAsTheStoreKeepsItsLog() {
+        commit(0, 6, 0, 0);
+        lead(5);
+        assertEquals(
+                List.of(0L, 9L),
+                List.of(partition().tiers().localStartOffset(), partition().logEndOffset()));
+    }
+
+    @Test
+    void aLeaderThatLacksUploadedRecordsBeginsWhereTheStoreEnds() {
+        commit(0, 20, 0, 0);
+        assertEquals(
+                List.of(0L, 20L, 20L),
+                List.of(
+                        partition().logStartOffset(),
+                        partition().tiers().localStartOffset(),
+                        partition().highWatermark()));
+    }
+
+    @Test
+    void aLeaderWithOtherRecordsThanTheStoreBeginsWhereTheStoreEnds() {
+        commit(0, 6, 3, 0);
+        lead(5);
+        assertEquals(
+                List.of(6L, 6L),
+                List.of(partition().tiers().localStartOffset(), partition().logEndOffset()));
+    }
+}
