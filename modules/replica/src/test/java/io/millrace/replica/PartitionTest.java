@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.log.EpochEnd;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
@@ -88,6 +89,19 @@ class PartitionTest extends ReplicaTest {
 
         fixture.loop.endIteration();
         assertEquals(2, ReplicaFixture.read(partition, 0).size());
+    }
+
+    @Test
+    void aFollowedTopicTakesNeitherRecordsNorMarkersNorDeletions() throws IOException {
+        var partition = fixture.orders();
+        fixture.change(new MetadataRecord.TopicFollowed(partition.id().topicId()));
+
+        assertRefused(Errors.POLICY_VIOLATION, append(partition, fixture.batch(), ALL));
+        var ended = partition.endTransaction(new TransactionEnd(5, (short) 0, 0, false, 1), 1_000);
+
+        assertEquals(0, partition.logEndOffset());
+        assertEquals(Errors.NONE, ended.value());
+        assertFalse(partition.deletions().areAllowed());
     }
 
     @Test

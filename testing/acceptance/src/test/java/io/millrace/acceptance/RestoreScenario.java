@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.store.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,10 +20,12 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,23 +104,31 @@ class RestoreScenario {
 
     @Test
     @Tag("full")
-    void aClusterIsFollowedAndThenReplacedWhileItRuns(@TempDir Path folder) throws Exception {
-        var url = "file://" + folder;
-        settings.put("object.store.max.loss.ms", "2000");
+    void aClusterIsFollowedAndThenReplacedWhileItRuns(@TempDir Path directory) throws Exception {
+        try (var server = new S3Server(S3Server.Kind.MINIO, directory).start()) {
+            settings.putAll(server.settings());
+            settings.put("object.store.max.loss.ms", "2000");
+            followAndReplace(S3Server.url("prod"));
+        }
+    }
+
+    private void followAndReplace(String url) throws Exception {
         var old =
                 start("--object-store", url, "--token", TOKEN, "--new-cluster").awaitReady();
         var second = start("--object-store", url, "--token", TOKEN, "--join", old.clusterAddress())
                 .awaitReady();
         var state = new RestoredState(old);
 
-        var refused = start("--restore-from", url);
+        Await.until("a backup", () -> metric(old, "requests_total{operation=\"delete\"}") > 1); // the check has one
+var refused = start("--restore-from", url);
+        var readOnly = start("--restore-from", url, "--read-only");
         assertEquals(1, refused.process().awaitExit(Await.DEFAULT_TIMEOUT));
         assertTrue(
                 refused.process().transcript().contains("add --take-over " + state.clusterId()),
                 refused.process()::transcript);
         assertFalse(Files.exists(refused.dataDir()));
 
-        var readOnly = start("--restore-from", url, "--read-only").awaitReady();
+        readOnly.awaitReady();
         Await.until("the first records", () -> readOnly.values("orders").equals(RestoredState.VALUES));
         state.assertIsIn(readOnly);
         assertRefusesWrites(readOnly);
@@ -135,6 +146,19 @@ class RestoreScenario {
         Await.until(
                 "a record of the restored cluster",
                 () -> readOnly.values("orders").contains("after"));
+        assertEquals(0, metric(readOnly, "requests_total{operation=\"put\"}"));
+        assertEquals(0, metric(readOnly, "requests_total{operation=\"delete\"}"));
+        Await.until("a new backup", () -> metric(readOnly, "backup_age_seconds") < 2);
+    }
+
+    private static double metric(StoreNode node, String name) throws IOException {
+        var start = "millrace_object_store_" + name + " ";
+        var line = SchemaRequests.get(node.httpUri("/metrics"))
+                .body()
+                .lines()
+                .filter(one -> one.startsWith(start))
+                .findFirst();
+        return Double.parseDouble(line.orElseThrow().substring(start.length()));
     }
 
     private static void assertRefusesWrites(StoreNode readOnly) throws IOException {
@@ -153,9 +177,6 @@ class RestoreScenario {
                     assertThrows(ExecutionException.class, deletion::get).getCause());
             assertEquals(List.of(), List.copyOf(get(admin.listGroups().all())));
         }
-        assertEquals(
-                RestoredState.VALUES,
-                readOnly.run("consume", "orders", "--group", "own", "--from", "earliest", "--max", "3"));
     }
 
     private static void assertFollows(StoreNode source, StoreNode readOnly) throws IOException {
@@ -167,17 +188,37 @@ class RestoreScenario {
                     SchemaRequests.register(source.httpUri("/subjects/clicks-value/versions"), "{\"type\":\"int\"}");
             source.run("produce", "clicks", "c0", "c1");
             Await.until("a new topic", () -> get(follower.listTopics().names()).contains("clicks"));
-            Await.until("its records", () -> readOnly.values("clicks").equals(List.of("c0", "c1")));
+            assertConsumerFollows(source, readOnly);
             assertEquals(
                     SchemaRequests.id(schema),
                     SchemaRequests.id(SchemaRequests.get(readOnly.httpUri("/subjects/clicks-value/versions/1"))));
             get(admin.deleteRecords(Map.of(new TopicPartition("clicks", 0), RecordsToDelete.beforeOffset(1)))
                     .all());
-            Await.until("a later start", () -> readOnly.values("clicks").equals(List.of("c1")));
+            Await.until("a later start", () -> readOnly.values("clicks").equals(List.of("c1", "c2")));
             get(admin.deleteTopics(List.of("clicks")).all());
             Await.until(
                     "a deleted topic", () -> !get(follower.listTopics().names()).contains("clicks"));
         }
+    }
+
+    private static void assertConsumerFollows(StoreNode source, StoreNode readOnly) {
+        var settings = Map.<String, Object>of(
+                "bootstrap.servers", readOnly.bootstrap(), "group.id", "own", "auto.offset.reset", "earliest");
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of("clicks"));
+            var values = new ArrayList<String>();
+            Await.until("its records", () -> poll(consumer, values) >= 2);
+            source.run("produce", "clicks", "c2");
+            Await.until("a later record", () -> poll(consumer, values) >= 3);
+            assertEquals(List.of("c0", "c1", "c2"), values);
+            consumer.commitSync();
+        }
+    }
+
+    /// @return the number of values afterwards
+    private static int poll(KafkaConsumer<String, String> consumer, List<String> values) {
+        consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+        return values.size();
     }
 
     /// The first attempt is killed when it has metadata.

@@ -2,6 +2,7 @@ package io.millrace.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.store.S3Server;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +45,9 @@ final class StoreNode implements AutoCloseable {
     }
 
     private ChildProcess spawn() {
-        return ChildProcess.start("node " + bootstrap, home, command, new Millrace().environment());
+        var environment = new HashMap<>(new Millrace().environment());
+        environment.putAll(S3Server.ENVIRONMENT);
+        return ChildProcess.start("node " + bootstrap, home, command, environment);
     }
 
     StoreNode awaitReady() {

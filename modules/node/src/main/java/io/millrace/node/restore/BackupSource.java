@@ -41,7 +41,7 @@ final class BackupSource implements AutoCloseable {
 
     /// A cluster that takes no backup for this many of its intervals, and for [#MIN_SILENCE], counts as gone.
     private static final int SILENT_INTERVALS = 3;
-    private static final Duration MIN_SILENCE = Duration.ofSeconds(3);
+    private static final Duration MIN_SILENCE = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /// The newest backup that is intact.
