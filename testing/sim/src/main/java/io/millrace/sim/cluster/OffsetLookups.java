@@ -44,7 +44,7 @@ final class OffsetLookups {
         if (found.isEmpty() || !partition.state().hasLeader()) return Promise.completed(false);
         var batch = found.iterator().next();
         long committedEnd = partition.log().endOffset();
-        long timeMs = batch.maxTimestampMs() + random.nextInt(-1, 2);
+        long timeMs = Math.max(0, batch.maxTimestampMs() + random.nextInt(-1, 2));
         return switch (random.nextInt(8)) {
             case 0 ->
                 listOffsets(
@@ -119,7 +119,7 @@ final class OffsetLookups {
     /// The epoch of a committed batch ends after that batch, and before any batch of a later epoch.
     private Promise<Boolean> findEpoch(TieredPartition partition, RecordBatch batch) {
         int epoch = batch.partitionLeaderEpoch();
-        boolean isOver = epoch < partition.state().leaderEpoch();
+        long committedEnd = partition.log().endOffset();
         var requested = new OffsetForLeaderPartition()
                 .setPartition(partition.id().index())
                 .setCurrentLeaderEpoch(partition.state().leaderEpoch())
@@ -138,21 +138,22 @@ final class OffsetLookups {
                                     .partitions()
                                     .getFirst())
                             .filter(each -> isAnswer(partition, each.errorCode()));
-                    answer.ifPresent(each -> checkEpoch(partition, batch, isOver, each));
+                    answer.ifPresent(each -> checkEpoch(partition, batch, committedEnd, each));
                     return answer.isPresent();
                 });
     }
 
-    /// @param isOver if not, the epoch ends with the log of its leader, of which the next leader may replace a
-    ///     part
+    /// A leader knows only the epochs in its local log. It lets an earlier epoch end where that log starts.
+    ///
+    /// @param committedEnd when the request was sent
     private static void checkEpoch(
-            TieredPartition partition, RecordBatch batch, boolean isOver, EpochEndOffset answer) {
+            TieredPartition partition, RecordBatch batch, long committedEnd, EpochEndOffset answer) {
         var log = partition.log();
         // compaction may have removed all batches of an epoch
         if (batch.baseOffset() < partition.startOffset() || log.isCompacted()) return;
         int epoch = batch.partitionLeaderEpoch();
-        boolean isTooLate = isOver
-                && log.between(batch.baseOffset(), answer.endOffset()).stream()
+        boolean isTooLate = answer.endOffset() > partition.uploadedEnd()
+                && log.between(batch.baseOffset(), Math.min(committedEnd, answer.endOffset())).stream()
                         .anyMatch(each -> each.partitionLeaderEpoch() != epoch);
         if (answer.leaderEpoch() != epoch || answer.endOffset() < batch.endOffset() || isTooLate)
             throw log.violation("O5", "the look-up of the epoch of " + batch, "finds " + answer);
