@@ -37,6 +37,9 @@ public final class StoreCheck {
     private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_OWNER_BYTES = 1_024;
 
+    /// One false response must not hand the store of another cluster to this cluster.
+    private static final int MISSES_BEFORE_CLAIM = 3;
+
     private final ObjectStore store;
     private final TieringConfig config;
     private final Loop loop;
@@ -88,7 +91,7 @@ public final class StoreCheck {
 
     private Promise<StoreResult<Boolean>> check(String clusterId, long startedNs) {
         if (config.isReadOnly()) return readOwner().map(result -> result.map(_ -> true));
-        return StoreResult.then(readOrClaimOwner(clusterId), owner -> {
+        return StoreResult.then(readOrClaimOwner(clusterId, 0), owner -> {
             isOwner = owner.equals(clusterId) && hasTriedAllRequests;
             if (!owner.equals(clusterId)) return Promise.completed(belongsTo(owner));
             confirmedNs = startedNs;
@@ -103,20 +106,31 @@ public final class StoreCheck {
                         + ". Choose another prefix; or, on empty machines, restore that cluster with --restore-from");
     }
 
+    /// An id without its line break is what a write has left that the store has cut short. It names no owner.
     private Promise<StoreResult<String>> readOwner() {
         return store.getAll(ObjectKeys.OWNER, MAX_OWNER_BYTES, loop)
-                .map(result ->
-                        result.map(bytes -> UTF_8.decode(bytes).toString().strip()));
+                .map(result -> result.flatMap(bytes -> {
+                    var text = UTF_8.decode(bytes).toString();
+                    return text.endsWith("\n")
+                            ? StoreResult.of(text.strip())
+                            : StoreResult.failed(
+                                    StoreFailure.Kind.NOT_FOUND, "the object that names its owner is incomplete");
+                }));
     }
 
     /// The owner is read again after it was written: of two clusters that start together, the last one wins.
-    private Promise<StoreResult<String>> readOrClaimOwner(String clusterId) {
-        return readOwner().flatMap(result -> {
-            if (!(result instanceof StoreResult.Failed<String>(var failure))
-                    || failure.kind() != StoreFailure.Kind.NOT_FOUND) return Promise.completed(result);
+    ///
+    /// @param misses how often in a row the store has said that there is no owner
+    private Promise<StoreResult<String>> readOrClaimOwner(String clusterId, int misses) {
+        if (misses == MISSES_BEFORE_CLAIM) {
             var owner = ObjectBody.of((clusterId + "\n").getBytes(UTF_8));
             return StoreResult.then(store.put(ObjectKeys.OWNER, owner, loop), _ -> readOwner());
-        });
+        }
+        return readOwner()
+                .flatMap(result -> result instanceof StoreResult.Failed<String>(var failure)
+                                && failure.kind() == StoreFailure.Kind.NOT_FOUND
+                        ? readOrClaimOwner(clusterId, misses + 1)
+                        : Promise.completed(result));
     }
 
     private Promise<StoreResult<Boolean>> tryAllRequests() {

@@ -108,11 +108,6 @@ final class CachedChunk {
                 "a downloaded chunk has no batch after offset %d: %s".formatted(offset, cursor.problem()));
     }
 
-    /// Whether a slice of this chunk reaches its end.
-    boolean endsWith(LogSlice slice) {
-        return slice.fileSlice().positionBytes() + slice.fileSlice().remainingBytes() == chunk.recordBytes();
-    }
-
     /// The file is closed when the slices that are being sent have been released too.
     void release() {
         file.unpin();

@@ -5,21 +5,26 @@ import io.millrace.replica.RemoteReader;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkLocation;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The downloaded chunks of one event loop, within its share of `object.store.cache.bytes`.
 ///
-/// A chunk that a reader is still reading, or has not begun yet, is not evicted for another chunk. So every
-/// download is of use, however small the cache is; other readers wait. Nothing is kept for long, or over a
-/// restart.
+/// A chunk that a reader waits for, or is advancing in, is not evicted for another chunk. So every download that a
+/// reader has asked for is of use, however small the cache is; other readers wait. They do not wait for a chunk
+/// that was only read ahead, or that is read again and again. Nothing is kept for long, or over a restart.
 final class ChunkCache {
 
-    /// A chunk that has not been read for this long is not being read.
-    private static final long IN_USE_NS = TimeUnit.SECONDS.toNanos(2);
+    /// For how long a new chunk waits for its first read.
+    private static final long FIRST_READ_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /// For how long it waits for each further read. A slower reader downloads it again if the cache is short.
+    private static final long NEXT_READ_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /// Less than the kernel waits before it writes a file to the disk.
     private static final long KEEP_NS = TimeUnit.SECONDS.toNanos(20);
@@ -31,17 +36,29 @@ final class ChunkCache {
 
         private final CachedChunk chunk;
         private long usedNs;
-        private boolean isFinished;
 
-        Entry(CachedChunk chunk, long nowNs) {
+        /// How far any reader has got, and until when the chunk is not evicted for another chunk.
+        private long readBytes;
+
+        private long heldUntilNs;
+
+        /// Whether no reader has asked for it yet.
+        private boolean isReadAhead;
+
+        Entry(CachedChunk chunk, boolean isReadAhead, long nowNs) {
+            this.isReadAhead = isReadAhead;
             this.chunk = chunk;
             this.usedNs = nowNs;
+            this.heldUntilNs = nowNs + FIRST_READ_NS;
         }
     }
 
     private final StoreAccess access;
     private final long maxBytes;
     private final LinkedHashMap<ChunkLocation, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+    /// The chunks that are being read ahead, and that no reader waits for.
+    private final Set<ChunkLocation> unwanted = new HashSet<>();
 
     /// Includes what is reserved for downloads. Written by the loop, read by the thread that collects metrics.
     private volatile long usedBytes;
@@ -63,7 +80,14 @@ final class ChunkCache {
         try {
             var slice = entry.chunk.slice(request);
             entry.usedNs = access.nowNs();
-            if (slice != null) entry.isFinished = entry.chunk.endsWith(slice);
+            entry.isReadAhead = false;
+            long end = slice == null
+                    ? 0
+                    : slice.fileSlice().positionBytes() + slice.fileSlice().remainingBytes();
+            if (end > entry.readBytes || entry.readBytes == 0) {
+                entry.readBytes = Math.max(1, end);
+                entry.heldUntilNs = entry.usedNs + (end == location.chunk().recordBytes() ? 0 : NEXT_READ_NS);
+            }
             return slice;
         } catch (IOException e) {
             entries.remove(location);
@@ -80,15 +104,26 @@ final class ChunkCache {
         long bytes = weight(location);
         long nowNs = access.nowNs();
         if (isReadAhead && bytesInUse(nowNs) + bytes > maxBytes / 2) return false;
+        makeRoom(bytes, entry -> !isInUse(entry, nowNs));
+        if (!isReadAhead) makeRoom(bytes, entry -> entry.isReadAhead);
+        if (usedBytes > 0 && usedBytes + bytes > maxBytes) return false;
+        count(bytes);
+        if (isReadAhead) unwanted.add(location);
+        return true;
+    }
+
+    private void makeRoom(long bytes, Predicate<Entry> mayGo) {
         for (var all = entries.entrySet().iterator(); usedBytes + bytes > maxBytes && all.hasNext(); ) {
             var oldest = all.next();
-            if (isInUse(oldest.getValue(), nowNs)) continue;
+            if (!mayGo.test(oldest.getValue())) continue;
             all.remove();
             evict(oldest.getKey(), oldest.getValue());
         }
-        if (usedBytes > 0 && usedBytes + bytes > maxBytes) return false;
-        count(bytes);
-        return true;
+    }
+
+    /// A reader waits for a chunk, which may be on its way because it is read ahead.
+    void onWanted(ChunkLocation location) {
+        unwanted.remove(location);
     }
 
     private long bytesInUse(long nowNs) {
@@ -98,14 +133,15 @@ final class ChunkCache {
     }
 
     private static boolean isInUse(Entry entry, long nowNs) {
-        return !entry.isFinished && nowNs - entry.usedNs < IN_USE_NS;
+        return nowNs - entry.heldUntilNs < 0;
     }
 
     void add(ChunkLocation location, CachedChunk chunk) {
-        entries.put(location, new Entry(chunk, access.nowNs()));
+        entries.put(location, new Entry(chunk, unwanted.remove(location), access.nowNs()));
     }
 
     void cancel(ChunkLocation location) {
+        unwanted.remove(location);
         count(-weight(location));
     }
 

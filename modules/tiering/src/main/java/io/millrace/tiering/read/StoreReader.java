@@ -116,6 +116,7 @@ public final class StoreReader implements RemoteReader {
     }
 
     private Promise<LoadOutcome> awaitChunk(Partition partition, ChunkLocation location, boolean isReadAhead) {
+        if (!isReadAhead) cache.onWanted(location);
         return pending.await(
                 partition,
                 location,
