@@ -65,12 +65,14 @@ final class Nemesis {
     private boolean isOver;
 
     /// @param changesClocks whether wall clocks are among the faults
+    /// @param isHurried     whether the run is short, so that faults and restarts follow each other sooner
     Nemesis(
             SimulationContext simulation,
             List<ClusterNode> nodes,
             InvariantChecker invariantChecker,
             SplittableRandom random,
-            boolean changesClocks) {
+            boolean changesClocks,
+            boolean isHurried) {
         this.changesClocks = changesClocks;
         this.simulation = simulation;
         this.nodes = nodes;
@@ -79,8 +81,8 @@ final class Nemesis {
         var weights = new EnumMap<Fault, Integer>(Fault.class);
         for (var fault : Fault.values()) weights.put(fault, fault.weight);
         this.probabilities = new EventProbabilities<>(random, weights, Set.of(Fault.HEAL_NETWORK));
-        this.averageIntervalMs = 200 + random.nextInt(4_000);
-        this.averageRestartMs = 100 + random.nextInt(6_000);
+        this.averageIntervalMs = 200 + random.nextInt(isHurried ? 2_000 : 4_000);
+        this.averageRestartMs = 100 + random.nextInt(isHurried ? 2_000 : 6_000);
         simulation.setPowerFailureOfAll(this::failPowerOfAll);
     }
 

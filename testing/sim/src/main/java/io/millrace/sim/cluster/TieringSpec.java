@@ -22,7 +22,24 @@ record TieringSpec(
         Map<String, String> settings,
         int faultPhaseMs) {
 
-    private static final List<Mix> MIXES = List.of(Mix.values());
+    /// Those that take the longest to simulate are the rarest.
+    private static final List<Mix> MIXES = List.of(
+            Mix.TOPIC,
+            Mix.TOPIC,
+            Mix.TOPIC,
+            Mix.SIZES,
+            Mix.SIZES,
+            Mix.SIZES,
+            Mix.TRANSACTIONS,
+            Mix.TRANSACTIONS,
+            Mix.TABLE,
+            Mix.TABLE,
+            Mix.UNCLEAN_ELECTIONS,
+            Mix.UNCLEAN_ELECTIONS,
+            Mix.RECREATED_TOPIC,
+            Mix.SHARE_GROUPS,
+            Mix.QUEUE);
+
     private static final List<ClusterScenario> NODES = List.of(
             ClusterScenario.FIXED,
             ClusterScenario.FIXED,
@@ -36,7 +53,7 @@ record TieringSpec(
         var nodes = mix == Mix.UNCLEAN_ELECTIONS ? ClusterScenario.FIXED : NODES.get(random.nextInt(NODES.size()));
         var timers = mix == Mix.TABLE ? Timers.drawShort(random) : Timers.LONG;
         return new TieringSpec(
-                mix, nodes, timers, drawConfig(random), drawSettings(random), random.nextInt(4_000, 14_000));
+                mix, nodes, timers, drawConfig(random), drawSettings(random), random.nextInt(4_000, 10_000));
     }
 
     /// Partitions can move only if there is a node without a replica.

@@ -218,7 +218,7 @@ public final class SimObjectStore implements ObjectStore {
     /// After how long a request takes effect; at least 1.
     private int arrivalMs(StoreFault fault) {
         return switch (fault) {
-            case SLOW -> 1 + random.nextInt(TIMEOUT_MS - MAX_ONE_WAY_MS);
+            case SLOW -> random.nextInt(TIMEOUT_MS / 3, TIMEOUT_MS - MAX_ONE_WAY_MS);
             case LATE, STALLED -> TIMEOUT_MS + 2 + random.nextInt(MAX_LATENESS_MS);
             default -> 1 + random.nextInt(MAX_ONE_WAY_MS);
         };

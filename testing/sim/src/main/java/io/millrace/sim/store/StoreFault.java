@@ -3,7 +3,7 @@ package io.millrace.sim.store;
 /// What happens to one request. A fault that does not apply to the method of a request has no effect.
 public enum StoreFault {
     NONE,
-    /// It succeeds after seconds.
+    /// It succeeds after about a second.
     SLOW,
     /// It is refused at once, as by a store that throttles or does not run.
     THROTTLED,

@@ -81,6 +81,24 @@ class TieredReadTest {
     }
 
     @Test
+    void aReaderDoesNotWaitForChunksThatWereReadAheadOrInPart() {
+        cluster = new TieredCluster(2_500, _ -> StoreFault.NONE);
+        cluster.createColdTopic(TOPIC, 200);
+        long startMs = cluster.nodes.simulation.eventQueue().elapsedMs();
+        for (long offset = 180; offset >= 0; offset -= 20) {
+            var request = cluster.client.request(offset, TOPIC).setMaxBytes(1);
+            assertTrue(
+                    FetchResponse.recordsSize(cluster.client
+                                    .await(cluster.client.startFetch(TOPIC, request))
+                                    .getFirst())
+                            > 0,
+                    "at offset " + offset);
+        }
+        long tookMs = cluster.nodes.simulation.eventQueue().elapsedMs() - startMs;
+        assertTrue(tookMs < 1_500, tookMs + " ms");
+    }
+
+    @Test
     void aDownloadOutlivesTheFetchesThatTimeOut() {
         cluster.createColdTopic(TOPIC, 3);
         cluster.requests.clear();

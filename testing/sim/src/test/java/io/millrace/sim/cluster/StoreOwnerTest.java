@@ -1,0 +1,51 @@
+package io.millrace.sim.cluster;
+
+import static io.millrace.sim.cluster.TieredCluster.requestsOf;
+import static io.millrace.sim.store.StoreRequest.Method.GET;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.millrace.sim.store.SimObjectStore;
+import io.millrace.sim.store.StoreFault;
+import io.millrace.store.ObjectBody;
+import io.millrace.tiering.access.ObjectKeys;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/// A store that lies neither locks its cluster out, nor hands it the objects of another cluster.
+class StoreOwnerTest {
+
+    @Test
+    void anOwnerThatWasStoredInPartIsWrittenAgain() {
+        var cluster = new TieredCluster(
+                100_000, request -> request.key().equals(ObjectKeys.OWNER) ? StoreFault.TRUNCATED : StoreFault.NONE);
+        cluster.runFor(1_000);
+        cluster.heal();
+        cluster.createColdTopic("orders", 3);
+        assertEquals("sim\n", owner(cluster));
+    }
+
+    @Test
+    void oneFalseResponseDoesNotTakeTheStoreFromAnotherCluster() {
+        var cluster = new TieredCluster();
+        cluster.createColdTopic("orders", 3);
+        var process = TestCluster.process(cluster.nodes.node(1)).process();
+        var restored = new SimObjectStore(cluster.bucket, process)
+                .put(
+                        ObjectKeys.OWNER,
+                        ObjectBody.of("other\n".getBytes(UTF_8)),
+                        process.loops().getFirst());
+        cluster.client.await(restored);
+
+        var reads = requestsOf(GET, ObjectKeys.OWNER);
+        cluster.fail(reads, StoreFault.HIDDEN);
+        cluster.awaitRequest(reads);
+        cluster.heal();
+        cluster.runFor(1_000);
+        assertEquals("other\n", owner(cluster));
+    }
+
+    private static String owner(TieredCluster cluster) {
+        return new String(Objects.requireNonNull(cluster.bucket.peek(ObjectKeys.OWNER)), UTF_8);
+    }
+}
