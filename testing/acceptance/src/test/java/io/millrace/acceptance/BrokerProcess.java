@@ -1,10 +1,12 @@
 package io.millrace.acceptance;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +27,12 @@ final class BrokerProcess implements AutoCloseable {
 
     private final BrokerKind kind;
     private final BrokerSetup setup;
+    private final List<String> options;
     private ChildProcess child;
 
-    private BrokerProcess(BrokerKind kind, BrokerSetup setup) {
+    /// @param options for the end of the command
+    private BrokerProcess(BrokerKind kind, BrokerSetup setup, String... options) {
+        this.options = List.of(options);
         this.kind = kind;
         this.setup = setup;
         kind.prepare(setup);
@@ -57,6 +62,22 @@ final class BrokerProcess implements AutoCloseable {
             tar.awaitSuccess();
         }
         return new BrokerProcess(new Millrace(), setup);
+    }
+
+    /// Starts another node of Millrace with the same settings, in the cluster of this node.
+    BrokerProcess join() throws IOException {
+        var invitation = new ObjectMapper()
+                .readTree(String.join(
+                        "", Millrace.run(bootstrap(), "cluster", "invite", "--json", "--data", "" + dataDir())));
+        return new BrokerProcess(
+                new Millrace(),
+                setup(setup.settings(), BrokerSetup.Detour.NONE),
+                "--cluster",
+                "127.0.0.1:" + Ports.free(),
+                "--join",
+                invitation.required("join").asText(),
+                "--token",
+                invitation.required("token").asText());
     }
 
     /// A new temporary directory and free ports for a broker.
@@ -113,6 +134,18 @@ final class BrokerProcess implements AutoCloseable {
         awaitReady();
     }
 
+    /// Kills the broker, and starts it again with these settings changed.
+    void restartWith(Map<String, String> changed) {
+        kill9();
+        setup.settings().putAll(changed);
+        restart();
+    }
+
+    /// Waits until the broker has logged a line that contains `text`.
+    void awaitLog(String text) {
+        child.awaitLines(text, _ -> child.errorLines().stream().anyMatch(line -> line.contains(text)));
+    }
+
     /// Starts the broker again without waiting until it is ready.
     void restartWithoutWaiting() {
         if (child.isAlive()) throw new IllegalStateException("the broker is still running");
@@ -151,7 +184,9 @@ final class BrokerProcess implements AutoCloseable {
     }
 
     private ChildProcess spawn() {
-        return ChildProcess.start("broker " + setup.port(), setup.home(), kind.command(setup), kind.environment());
+        var command = new ArrayList<>(kind.command(setup));
+        command.addAll(options);
+        return ChildProcess.start("broker " + setup.port(), setup.home(), command, kind.environment());
     }
 
     /// Whether it responds to requests and its metadata contains a broker and the controller.

@@ -20,10 +20,14 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Opens the data directories that released versions wrote, and reads the same records and committed offsets from
 /// them.
@@ -66,6 +70,33 @@ class ReleasedDataScenario {
             assertView(expected, bootstrap);
             assertDelayedRecord(broker);
             assertShareGroupPosition(bootstrap);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"9677a8e", "1c087a8"})
+    @Tag("full")
+    void theRecordsAreTieredAfterTheUpgrade(String release, @TempDir Path store) throws IOException {
+        var expected = Files.readAllLines(RELEASED.resolve(release).resolve("expected.json"));
+        var settings = TieredTopic.nodeSettings("file://" + store, release.equals("9677a8e") ? Map.of() : WITH_ACLS);
+        settings.keySet().removeIf(name -> name.endsWith(".num.partitions"));
+        settings.putAll(
+                Map.of("log.local.retention.ms", "0", "log.cleaner.min.compaction.lag.ms", "" + Long.MAX_VALUE));
+        try (var broker = BrokerProcess.startWithData(RELEASED.resolve(release).resolve("killed.tar.gz"), settings);
+                var admin = TestTopics.admin(broker)) {
+            run(broker.bootstrap(), "cluster", "upgrade");
+            for (var topic : List.of("orders", "table", "txn")) {
+                TestTopics.endOffsets(broker, topic).forEach((index, end) -> {
+                    var partition = new TopicPartition(topic, index);
+                    Await.until(
+                            partition + " only in the store",
+                            () -> end
+                                    == TestTopics.get(admin.listOffsets(Map.of(partition, OffsetSpec.earliestLocal()))
+                                                    .partitionResult(partition))
+                                            .offset());
+                });
+            }
+            assertReadable(expected, 500, broker.bootstrap());
         }
     }
 
