@@ -6,6 +6,7 @@ import re
 import signal
 import subprocess
 import sys
+from http.client import HTTPConnection
 from typing import NamedTuple
 
 from . import system, tools
@@ -108,9 +109,16 @@ class Cluster:
             raise Failed("no node runs")
         return Connection(live[0], 180)
 
-    def http_port(self):
+    def http_port(self, index=0):
         """Only Millrace has one."""
-        return int(re.findall(r"http://127\.0\.0\.1:(\d+)", (self.state / "broker.log").read_text())[-1])
+        log = self.state / ("broker.log" if self.nodes == 1 else f"node{index + 1}.log")
+        return int(re.findall(r"^  http  http://127\.0\.0\.1:(\d+)", log.read_text(), re.M)[-1])
+
+    def metric(self, name, index=0):
+        """The value of a metric of Millrace. `name` includes the labels."""
+        with contextlib.closing(HTTPConnection("127.0.0.1", self.http_port(index), timeout=60)) as connection:
+            connection.request("GET", "/metrics")
+            return float(re.search(rf"^{re.escape(name)} (\S+)", connection.getresponse().read().decode(), re.M)[1])
 
     def last_error(self):
         """The line of the nodes' logs that is most likely to explain a failure."""
@@ -133,14 +141,15 @@ class Cluster:
         with self.connect() as connection:
             return connection.metadata(topic)
 
-    def create_topic(self, partitions, settings=None):
-        """Creates a topic with a replica on every node, writes a record to each partition, and returns its name."""
-        name = f"load{next(self.topic_numbers)}"
+    def create_topic(self, partitions, settings=None, replicas=None):
+        """Creates a topic, by default with a replica on every node, writes a record to each partition, and returns
+        its name."""
+        name, replicas = f"load{next(self.topic_numbers)}", replicas or self.nodes
         with self.connect() as connection:
-            error, message = connection.create_topic(name, partitions, self.nodes, settings or {})
+            error, message = connection.create_topic(name, partitions, replicas, settings or {})
         if error not in (0, TOPIC_ALREADY_EXISTS):
             raise Failed(f"creating a topic: error {error} {message or ''}")
-        until(lambda: self.in_sync_replicas(name) == partitions * self.nodes, 300, "a leader for every partition")
+        until(lambda: self.in_sync_replicas(name) == partitions * replicas, 300, "a leader for every partition")
         self.write_to_each(name, partitions)
         return name
 

@@ -5,7 +5,7 @@ import time
 from typing import NamedTuple
 
 PRODUCE, FETCH, LIST_OFFSETS, METADATA = 0, 1, 2, 3
-CREATE_TOPICS, DELETE_TOPICS, INCREMENTAL_ALTER_CONFIGS, DESCRIBE_QUORUM = 19, 20, 44, 55
+CREATE_TOPICS, DELETE_TOPICS, INCREMENTAL_ALTER_CONFIGS, ALTER_REASSIGNMENTS, DESCRIBE_QUORUM = 19, 20, 44, 45, 55
 NOT_LEADER, TOPIC_ALREADY_EXISTS = 6, 36
 
 
@@ -123,6 +123,17 @@ class Connection:
         r.position += len(name) + 2
         _index, error, leader = r.take("ihi")
         return None if error else leader
+
+    def reassign(self, topic, partition, node):
+        """Starts to move a partition to one node. Returns the error."""
+        moved = bytes([2, len(topic) + 1]) + topic.encode() + struct.pack(">bibi", 2, partition, 2, node) + bytes(3)
+        r = self._call(ALTER_REASSIGNMENTS, 0, struct.pack(">bi", 0, 30_000) + moved)  # a flexible version too
+        _tags, _throttle, error, message_length = r.take("bihB")
+        if error:
+            return error
+        r.position += max(0, message_length - 1) + len(topic) + 3
+        _index, error = r.take("ih")
+        return error
 
     def _call(self, api, version, body):
         request = struct.pack(">hhi", api, version, 1) + _string("bench") + body
