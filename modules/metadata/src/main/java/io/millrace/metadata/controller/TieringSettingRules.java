@@ -91,7 +91,7 @@ final class TieringSettingRules {
         long total = Long.parseLong(totalText == null ? totalKey.defaultText() : totalText.trim());
         if (local == AS_TOTAL || total < 0 || (local >= 0 && local <= total)) return Optional.empty();
         return invalid("%s (%s) must not be more than %s (%d), which counts the records on the disks too."
-                .formatted(localKey.name(), local < 0 ? "no limit" : local, totalKey.name(), total));
+                .formatted(localKey.name(), local < 0 ? "no limit" : Long.toString(local), totalKey.name(), total));
     }
 
     private static Optional<ConfigSchema.ConfigError> invalid(String message) {
