@@ -119,7 +119,6 @@ public final class BackupCodec {
     private static Backup backup(FieldReader in) {
         long index = in.longNumber();
         var image = ClusterImage.EMPTY.after(MetadataRecordCodec.decode(in.bytes()), index);
-        var _ = image.level(); // throws for a level of a newer release
         return new Backup(
                 image,
                 in.longNumber(),
