@@ -242,7 +242,7 @@ class ModuleDependencyTest {
     void aFileOutsideTheModulesForFilesIsFound() throws IOException {
         assertFinds(
                 "io/millrace/replica/Scribe -> java/nio/channels/FileChannel (allowed in [certificate, cli, disk, dist, "
-                        + "node, quorum])",
+                        + "node, quorum, store])",
                 "replica.Scribe",
                 """
                 package io.millrace.replica;
