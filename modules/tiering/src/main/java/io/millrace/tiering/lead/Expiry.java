@@ -51,9 +51,13 @@ final class Expiry {
                 || hasExpired(summary.oldest(), partition.tiers().logConfig(), totalBytes(partition, summary), nowMs);
     }
 
+    /// A segment that is uploaded in part counts with that part only. The size of its rest is not known, and an
+    /// estimate could delete too much.
     private static long totalBytes(Partition partition, ManifestSummary summary) {
-        return summary.bytes()
-                + partition.tiers().local().bytesFrom(summary.offsets().end());
+        var local = partition.tiers().local();
+        long end = summary.offsets().end();
+        var segment = local.segmentAt(end).offsets();
+        return summary.bytes() + local.bytesFrom(segment.first() >= end ? end : segment.end());
     }
 
     private static boolean hasExpired(ManifestSummary.Oldest object, LogConfig config, long totalBytes, long nowMs) {

@@ -151,6 +151,18 @@ class TieredUploadTest {
     }
 
     @Test
+    void largeRecordsInTheUploadedPartOfASegmentCountOnceForTheRetentionBySize() {
+        cluster.createTopic(
+                TOPIC, "retention.bytes=7000", "retention.ms=-1", "local.retention.ms=-1", "segment.ms=3600000");
+        for (int i = 0; i < 5; i++) cluster.write(TOPIC, new BatchBuilder(), "k".repeat(800));
+        cluster.settle();
+        cluster.fail(requestsOf(PUT, ".log"), StoreFault.THROTTLED);
+        cluster.write(TOPIC, 20);
+        cluster.runFor(1_000);
+        assertRecovers(0, 25);
+    }
+
+    @Test
     void ofTwoLeadersThatUploadTheSameRecordsOnlyOneCounts() {
         cluster.createTopic(TOPIC);
         cluster.write(TOPIC, 5);
