@@ -18,11 +18,16 @@ import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.metadata.image.MetadataRecord.AclRemoved;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
+import io.millrace.metadata.storage.StorageCodec;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.storage.StorageQuery;
 import io.millrace.net.FrameHandler;
 import io.millrace.request.ConnectionState;
+import io.millrace.wire.StorageField;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +40,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -111,6 +117,25 @@ class ApiAccessTest {
         var found = new HashSet<>(new ResponseFrame(api, version, response.value()).errors());
         found.retainAll(ApiRights.REFUSALS);
         return found;
+    }
+
+    @Test
+    void verifyingTheObjectStoreNeedsTheRightToAlterTheCluster() {
+        var verify = new StorageQuery.Verify("", false, "");
+        replaceAcls(allow(List.of(ApiRights.right(Operation.DESCRIBE, ResourceType.CLUSTER))));
+        assertTrue(storageAnswer(verify).contains("needs the right to alter the cluster"));
+        replaceAcls(allow(List.of(ApiRights.right(Operation.ALTER, ResourceType.CLUSTER))));
+        assertTrue(storageAnswer(verify).contains("has no object store"));
+    }
+
+    private String storageAnswer(StorageQuery query) {
+        var api = ApiKeys.LIST_PARTITION_REASSIGNMENTS;
+        var client = new TestConnection(fixture.loops.getFirst());
+        ConnectionState.of(client).setPrincipal(new KafkaPrincipal("User", "anna"));
+        var request = StorageField.add(StorageCodec.encode(query), new ListPartitionReassignmentsRequestData());
+        var response = frameHandler.onFrame(client, TestFrame.of(api, 0, request));
+        fixture.runAll();
+        return new ResponseFrame(api, 0, response.value()).text();
     }
 
     @Test
