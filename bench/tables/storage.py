@@ -1,10 +1,11 @@
 """A node with an object store, which is MinIO on the same machine: its start, uploads, cold reads, and moves."""
 import functools
 import signal
+import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from harness import load, store, system
+from harness import load, store, system, tools
 from harness.cluster import Target, partitions_by_leader
 from harness.system import CpuWindow, Failed, until
 from harness.table import ACK_LATENCY, THROUGHPUT, Row, Step, Table
@@ -17,6 +18,7 @@ UPLOADED_GB, BACKGROUND_GB, MOVED_GB = 4, 3, 10  # each is several times the nod
 DELAY_S = 0.05
 READ_S, PACED_S, RATE = 12, 8, 2000
 UPLOAD_LIMIT_S = 900
+FEW_OBJECTS, MANY_OBJECTS, FOLDER = 1000, 1_000_000, tools.SCRATCH / "many-objects"
 UPLOADED = "millrace_object_store_uploaded_bytes_total"
 PUTS, GETS = (f'millrace_object_store_requests_total{{operation="{name}"}}' for name in ("put", "get"))
 
@@ -120,6 +122,34 @@ def move(cluster, minio):
     yield "move", {"s": time.monotonic() - began}
 
 
+def many_objects(cluster):
+    """Restores a partition whose manifest lists so many objects, and reads from all over it."""
+    for name, count in (("few", FEW_OBJECTS), ("many", cluster.options.count(MANY_OBJECTS))):
+        program = functools.partial(tools.java, tools.PROGRAMS / "ManyObjects.java", jars=tools.MILLRACE_JARS)
+        cluster.end(0, signal.SIGTERM)
+        system.remove(FOLDER)
+        tools.output(*program("write", FOLDER, count))
+        restore(cluster)
+        load.wait_until_quiet(cluster)
+        first_ack_s = cluster.start("--keep")
+        tools.output(*program("read", cluster.addresses[0], count))
+        total = tools.output(tools.jdk_tool("jcmd"), cluster.pids[0], "GC.class_histogram").split()[-1]
+        yield name, {"first_ack_s": first_ack_s, "heap_mb": int(total) / 1e6}
+    system.remove(FOLDER)
+
+
+def restore(cluster):
+    """Replaces the data of a node that is not running."""
+    system.remove(cluster.state / "data")
+    command = tools.words(tools.ROOT / "bin/millrace", "start", "--data", cluster.state / "data", "--listen",
+                          cluster.addresses[0], "--http", "127.0.0.1:0", "--restore-from", FOLDER.as_uri())
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as node:
+        is_ready = any("is ready" in line for line in node.stdout)
+        node.terminate()
+    if not is_ready:
+        raise Failed("the restore")
+
+
 def require_store(cluster):
     until(lambda: cluster.metric("millrace_object_store_usable"), 60, "the check of the store", every_s=0.2)
 
@@ -175,7 +205,8 @@ TABLE = Table(
      StoreStep(starts),
      StoreStep(transfers, warm=True),
      StoreStep(distant_reads, port=store.PROXY_PORT),
-     StoreStep(move, nodes=3)],
+     StoreStep(move, nodes=3),
+     Step([MINIO], many_objects, settings=[f"object.store.url={FOLDER.as_uri()}"])],
     [Row("start on existing data", "existing", *FIRST_RECORD),
      Row("the same while the store is down", "down", *FIRST_RECORD),
      Row("start on an empty data directory", "empty", *FIRST_RECORD),
@@ -189,4 +220,6 @@ TABLE = Table(
      Row("the same during an upload", "uploading", *BESIDE),
      Row("the same during a cold read", "reading", *BESIDE),
      Row("requests", "upload read", "PUTs per GB uploaded; GETs per GB read", "requests_per_GB"),
-     Row("moving a partition of 10 GB", "move", "s", "s")])
+     Row("moving a partition of 10 GB", "move", "s", "s"),
+     Row("start with a thousand; a million objects, in a folder", "few many", *FIRST_RECORD),
+     Row("the same after reads from all over them", "few many", "live heap, MB", "heap_mb")])
