@@ -85,7 +85,7 @@ public final class TieringRuntime {
     public void onMetadataUpdate(Shard shard, ClusterImage before) {
         boolean isFirstImage =
                 before.clusterId().isEmpty() && !shard.image().clusterId().isEmpty();
-        access.of(shard).time().onImage(shard.image(), isFirstImage);
+        access.of(shard).time().onCommitted(shard.image().remoteLogs().clock());
         if (isFirstImage) partitions.of(shard).start();
         if (shard != first.shard()) return;
         if (isFirstImage) {

@@ -83,10 +83,11 @@ public final class ShardTiering {
                 .filter(partition -> partition.tiers().isTiered()
                         || partition.tiers().remote().version() > 0)
                 .toList();
-        for (var partition : tiered) {
-            partition.tiers().applyRetention();
-            if (partition.isLeader()) leaders.computeIfAbsent(partition.id(), _ -> newLeader(partition));
-        }
+        tiered.forEach(partition -> partition.tiers().applyRetention());
+        // a partition that is not tiered is swept too: tiering may have been switched off during its first upload
+        for (var partition : access.shard().partitions())
+            if (partition.isLeader() && partition.tiers().mayBeTiered())
+                leaders.computeIfAbsent(partition.id(), _ -> newLeader(partition));
         diskRelief.run(tiered, access.nowNs());
         tiered.forEach(partition -> partition.tiers().deleteSegments());
         leaders.values().forEach(PartitionLeader::poll);

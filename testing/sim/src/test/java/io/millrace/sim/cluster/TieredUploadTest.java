@@ -26,12 +26,14 @@ import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Uploads, commits and deletions under the failures that have cost other systems records or left them orphans.
+@Tag("full")
 class TieredUploadTest {
 
     private static final String TOPIC = "orders";
@@ -94,6 +96,16 @@ class TieredUploadTest {
         cluster.submit(new DeleteTopics(List.of(new TopicRef.ByName(TOPIC))));
         cluster.await("the upload arrives", () -> cluster.objects().contains(orphan));
         cluster.settle();
+        assertEquals(Set.of(), cluster.objects());
+    }
+
+    @Test
+    void aFirstUploadIsDeletedIfTieringIsSwitchedOffBeforeItsCommit() {
+        var orphan = startLateUpload();
+        cluster.set(TOPIC, "remote.storage.enable", "false");
+        replaceLeader();
+        cluster.await("the upload arrives", () -> cluster.objects().contains(orphan));
+        assertRecovers(0, 5);
         assertEquals(Set.of(), cluster.objects());
     }
 
