@@ -125,7 +125,8 @@ public final class ClusterSimulation {
         }
         this.invariantChecker = new InvariantChecker(nodes);
         simulation.setObserver(invariantChecker);
-        this.nemesis = new Nemesis(simulation, nodes, invariantChecker, random.split(), changesClocks, spec != null);
+        this.nemesis = new Nemesis(
+                simulation, nodes, invariantChecker, random.split(), changesClocks, spec != null && spec.isHurried());
         this.faultPhaseMs = spec != null ? spec.faultPhaseMs() : 5_000 + random.nextInt(hasQueue ? 20_000 : 55_000);
     }
 

@@ -52,8 +52,13 @@ record TieringSpec(
         var mix = MIXES.get(random.nextInt(MIXES.size()));
         var nodes = mix == Mix.UNCLEAN_ELECTIONS ? ClusterScenario.FIXED : NODES.get(random.nextInt(NODES.size()));
         var timers = mix == Mix.TABLE ? Timers.drawShort(random) : Timers.LONG;
-        return new TieringSpec(
-                mix, nodes, timers, drawConfig(random), drawSettings(random), random.nextInt(4_000, 10_000));
+        int faultPhaseMs = random.nextInt(4_000, 10_000) * (mix == Mix.UNCLEAN_ELECTIONS ? 2 : 1);
+        return new TieringSpec(mix, nodes, timers, drawConfig(random), drawSettings(random), faultPhaseMs);
+    }
+
+    /// Whether faults follow each other quickly. Unclean elections need time in which nothing else fails.
+    boolean isHurried() {
+        return mix != Mix.UNCLEAN_ELECTIONS;
     }
 
     /// Partitions can move only if there is a node without a replica.

@@ -1,5 +1,7 @@
 package io.millrace.sim.cluster;
 
+import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
+import io.millrace.metadata.controller.ReplicaCommand.Reassignment;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.sim.host.SimulationContext;
@@ -8,12 +10,16 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/// Makes the two replicas of the topic of [LossyTopicWorkload] diverge: it keeps them apart, kills the leader
+/// Makes the two replicas of the topic of [LossyTopicWorkload] diverge: it keeps them apart, stops the leader
 /// again and again, and elects the other replica uncleanly, as an operator would.
 final class UncleanFailovers {
 
-    private static final int STEP_MS = 100;
-    private static final int STEPS_PER_KILL = 30;
+    private static final int STEP_MS = 50;
+    private static final int STEPS_PER_STOP = 30;
+    private static final TopicPartitionRef PARTITION = new TopicPartitionRef(LossyTopicWorkload.TOPIC, 0);
+
+    /// Not node 1, the first controller, which both replicas have to reach.
+    private static final List<Integer> REPLICAS = List.of(2, 3);
 
     private final SimulationContext simulation;
     private final List<ClusterNode> nodes;
@@ -42,19 +48,22 @@ final class UncleanFailovers {
     }
 
     private void step(PartitionState state) {
+        var node = nodes.get(random.nextInt(nodes.size())).runningProcess();
+        if (node == null || !node.isReady()) return;
         if (!state.hasLeader()) {
-            var node = nodes.get(random.nextInt(nodes.size())).runningProcess();
-            if (node != null && node.isReady())
-                UncleanElections.start(node, List.of(new TopicPartitionRef(LossyTopicWorkload.TOPIC, 0)));
+            UncleanElections.start(node, List.of(PARTITION));
+        } else if (!state.replicas().equals(REPLICAS)) {
+            var loop = node.process().loops().getFirst();
+            var move = new ReassignPartitions(List.of(new Reassignment(PARTITION, REPLICAS)));
+            loop.execute(() -> node.quorum()
+                    .submit(move, loop)
+                    .thenAccept(response -> simulation.trace(() -> move + ": " + response)));
         } else if (!simulation.isHealed()) {
-            simulation
-                    .network()
-                    .cut(state.replicas().getFirst(), state.replicas().getLast());
-            simulation
-                    .network()
-                    .cut(state.replicas().getLast(), state.replicas().getFirst());
-            if (random.nextInt(STEPS_PER_KILL) == 0)
-                nodes.get(state.leader() - 1).host().kill();
+            simulation.network().cut(REPLICAS.getFirst(), REPLICAS.getLast());
+            simulation.network().cut(REPLICAS.getLast(), REPLICAS.getFirst());
+            boolean areAllUp = nodes.stream().allMatch(each -> each.runningProcess() != null);
+            if (areAllUp && random.nextInt(STEPS_PER_STOP) == 0)
+                nodes.get(state.leader() - 1).shutDown();
         }
     }
 }

@@ -9,12 +9,16 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /// Draws the faults of a store, with another mix in each run. The store changes between calm periods, periods in
-/// which a part of the requests fails, and outages for one node or for all.
+/// which a part of the requests fails or is answered falsely, and outages for one node or for all.
 public final class RandomStoreFaults {
 
     private static final int MAX_PERIOD_MS = 4_000;
     private static final List<StoreFault> OUTAGES =
             List.of(StoreFault.THROTTLED, StoreFault.DENIED, StoreFault.DROPPED, StoreFault.LATE);
+
+    private static final List<StoreFault> LIES =
+            List.of(StoreFault.CORRUPTED, StoreFault.HIDDEN, StoreFault.IGNORED, StoreFault.TRUNCATED);
+    private static final int REQUESTS_PER_LIE = 5;
 
     private final SimulationContext simulation;
     private final SimBucket bucket;
@@ -39,7 +43,8 @@ public final class RandomStoreFaults {
         switch (random.nextInt(8)) {
             case 0 -> beginOutage();
             case 1 -> beginOutageFor(1 + random.nextInt(nodes));
-            case 2, 3, 4 -> failSome(2 + random.nextInt(10));
+            case 2, 3 -> failSome(2 + random.nextInt(10));
+            case 4, 5 -> lie(LIES.get(random.nextInt(LIES.size())));
             default -> calmDown();
         }
         simulation.eventQueue().schedule(TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(MAX_PERIOD_MS)), this::start);
@@ -60,6 +65,11 @@ public final class RandomStoreFaults {
     private void failSome(int oneIn) {
         simulation.trace(() -> "one in %d requests to the store has a fault".formatted(oneIn));
         bucket.setFaults(_ -> random.nextInt(oneIn) == 0 ? probabilities.draw() : StoreFault.NONE);
+    }
+
+    private void lie(StoreFault fault) {
+        simulation.trace(() -> "one in %d requests to the store is %s".formatted(REQUESTS_PER_LIE, fault));
+        bucket.setFaults(_ -> random.nextInt(REQUESTS_PER_LIE) == 0 ? fault : StoreFault.NONE);
     }
 
     private void calmDown() {

@@ -50,6 +50,9 @@ record Mutation(String name, String invariants, String type, String method, Oper
         /// The calls of `callee` are removed; their results become zero, false, null or an empty string.
         record RemoveCall(String callee) implements Operator {}
 
+        /// The calls of `callee` go to `replacement`, a method of the same class with the same signature.
+        record ReplaceCall(String callee, String replacement) implements Operator {}
+
         /// A numeric parameter always has `value`.
         ///
         /// @param parameter its index, from 0
@@ -81,6 +84,8 @@ record Mutation(String name, String invariants, String type, String method, Oper
                 builder.with(element);
             } else if (operator instanceof Operator.RemoveCall(var callee)) {
                 builder.transformMethod(target, MethodTransform.transformingCode(removeCalls(callee)));
+            } else if (operator instanceof Operator.ReplaceCall replaceCall) {
+                builder.transformMethod(target, MethodTransform.transformingCode(replaceCalls(replaceCall)));
             } else if (operator instanceof Operator.SetParameter setParameter) {
                 builder.transformMethod(target, MethodTransform.transformingCode(setParameter(target, setParameter)));
             } else {
@@ -111,7 +116,11 @@ record Mutation(String name, String invariants, String type, String method, Oper
 
     /// Whether the method has something that the operator can change.
     private boolean isApplicable(MethodModel target) {
-        if (!(operator instanceof Operator.RemoveCall(var callee))) return true;
+        if (operator instanceof Operator.ReplaceCall replace) return calls(target, replace.callee());
+        return !(operator instanceof Operator.RemoveCall(var callee)) || calls(target, callee);
+    }
+
+    private static boolean calls(MethodModel target, String callee) {
         return target.code().stream().flatMap(CodeModel::elementStream).anyMatch(element -> isCallOf(callee, element));
     }
 
@@ -126,7 +135,8 @@ record Mutation(String name, String invariants, String type, String method, Oper
                 code.aload(0).invokevirtual(ClassDesc.of(className()), replacement, MethodTypeDesc.of(returned));
             case Operator.ReturnValue(var value) -> pushNumber(code, TypeKind.from(returned), value);
             case Operator.ReturnConstant(var constant) -> code.getstatic(returned, constant, returned);
-            case Operator.EmptyBody _, Operator.RemoveCall _, Operator.SetParameter _ -> pushDefault(code, returned);
+            case Operator.EmptyBody _, Operator.RemoveCall _, Operator.ReplaceCall _, Operator.SetParameter _ ->
+                pushDefault(code, returned);
         }
         code.return_(TypeKind.from(returned));
     }
@@ -141,6 +151,19 @@ record Mutation(String name, String invariants, String type, String method, Oper
             } else {
                 code.with(element);
             }
+        };
+    }
+
+    private static CodeTransform replaceCalls(Operator.ReplaceCall replace) {
+        return (code, element) -> {
+            if (element instanceof InvokeInstruction call && call.name().equalsString(replace.callee()))
+                code.invoke(
+                        call.opcode(),
+                        call.owner().asSymbol(),
+                        replace.replacement(),
+                        call.typeSymbol(),
+                        call.isInterface());
+            else code.with(element);
         };
     }
 

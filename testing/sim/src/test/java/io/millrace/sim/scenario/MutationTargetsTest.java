@@ -28,7 +28,8 @@ class MutationTargetsTest {
                         GrowthMutationTest.mutations(),
                         ReassignmentMutationTest.reassignmentMutations(),
                         RemovalMutationTest.mutations(),
-                        ShareGroupMutationTest.mutations())
+                        ShareGroupMutationTest.mutations(),
+                        TieringMutationTest.mutations())
                 .flatMap(List::stream);
     }
 

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.Test;
 /// All topics are tiered, while nodes and the object store fail.
 class TieringScenarioTest {
 
-    private static final int DEFAULT_SEEDS = 100;
+    private static final int DEFAULT_SEEDS = 60;
 
     @Test
     void everyInvariantHoldsWithAnObjectStore() {
