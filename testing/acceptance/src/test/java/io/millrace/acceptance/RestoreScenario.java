@@ -120,7 +120,7 @@ class RestoreScenario {
         var state = new RestoredState(old);
 
         Await.until("a backup", () -> metric(old, "requests_total{operation=\"delete\"}") > 1); // the check has one
-var refused = start("--restore-from", url);
+        var refused = start("--restore-from", url);
         var readOnly = start("--restore-from", url, "--read-only");
         assertEquals(1, refused.process().awaitExit(Await.DEFAULT_TIMEOUT));
         assertTrue(

@@ -2,7 +2,6 @@ package io.millrace.cli.queue;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.NodeConnections;
 import io.millrace.client.RequestSender;
 import org.apache.kafka.clients.admin.Admin;

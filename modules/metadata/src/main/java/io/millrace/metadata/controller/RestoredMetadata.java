@@ -17,7 +17,6 @@ import io.millrace.metadata.image.MetadataRecord.TopicFollowed;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.metadata.image.RemoteLogs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

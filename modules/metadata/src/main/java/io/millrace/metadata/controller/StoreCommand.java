@@ -2,7 +2,6 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.MetadataRecord;
-import io.millrace.metadata.image.RemoteLogs;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.PartitionId;
 import java.util.List;

@@ -2,7 +2,6 @@ package io.millrace.node.recovery;
 
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
-import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcCaller;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,7 +3,6 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.StoreCheck;
 import io.millrace.tiering.access.TieringConfig;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -12,7 +12,6 @@ import io.millrace.net.Loop;
 import io.millrace.replica.Shards;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.StoreAccess;
-import io.millrace.tiering.access.TieringConfig;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;

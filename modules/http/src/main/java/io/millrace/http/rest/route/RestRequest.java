@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.Headers;
 import io.millrace.client.KafkaSession;
-import io.millrace.http.server.ClientWatch;
 import java.net.URLDecoder;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
