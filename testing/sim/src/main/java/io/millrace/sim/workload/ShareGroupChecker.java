@@ -61,6 +61,11 @@ final class ShareGroupChecker {
     /// that: acknowledgements are refused then, and fetches get records that were finished before.
     private boolean isResetting;
 
+    /// The checker for the time after the reset, and since when it applies; null before.
+    private @Nullable ShareGroupChecker successor;
+
+    private long resetNs;
+
     /// The group begins with the first records.
     ShareGroupChecker(TopicHistory history, ShareGroupSpec spec) {
         this(history, spec, new ArrayList<>(), Map.of());
@@ -86,6 +91,8 @@ final class ShareGroupChecker {
         offsets.forEach((partition, offset) -> next.startOffsets
                 .computeIfAbsent(partition, _ -> new TreeMap<>())
                 .put(offset, nowNs));
+        successor = next;
+        resetNs = nowNs;
         return next;
     }
 
@@ -136,8 +143,14 @@ final class ShareGroupChecker {
         return lastDeliveries.get(partition);
     }
 
+    /// A former member that was paused during the reset may fetch once more, and finish those records as it leaves.
     void onAcknowledging(List<ShareAcknowledgement> sent, SimShareSession session, long nowNs) {
-        for (var each : sent) record(each.partition(), each.offset()).onAcknowledging(each, session, nowNs);
+        for (var each : sent) {
+            record(each.partition(), each.offset()).onAcknowledging(each, session, nowNs);
+            var delivery = each.delivery();
+            if (successor != null && delivery != null && delivery.exchange().requestNs() >= resetNs)
+                successor.record(each.partition(), each.offset()).onAcknowledging(each, session, nowNs);
+        }
     }
 
     /// The leader has responded to the acknowledgements for one partition.

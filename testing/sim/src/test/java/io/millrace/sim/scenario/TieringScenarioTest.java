@@ -11,4 +11,10 @@ class TieringScenarioTest {
     void everyInvariantHoldsWithAnObjectStore() {
         Scenario.TIERING.runSeeds(DEFAULT_SEEDS);
     }
+
+    /// In this run a member of a share group is paused during a reset, and finishes what it fetches afterwards.
+    @Test
+    void aLateAcknowledgementOfAFormerMemberCounts() {
+        Scenario.TIERING.run(2477, null);
+    }
 }
