@@ -37,8 +37,14 @@ public final class TieringRuntime {
     /// @param idGenerator generates a new unique id on each call
     public TieringRuntime(Setup setup, ShardContext context, Shards shards, Supplier<Uuid> idGenerator) {
         this.store = new MeteredStore(setup.store(), context.metrics());
+        var firstShard = shards.all().getFirst();
         this.check = new StoreCheck(
-                store, setup.config(), shards.all().getFirst().loop(), context.clock(), context.nodeId());
+                store,
+                setup.config(),
+                firstShard.loop(),
+                context.clock(),
+                context.nodeId(),
+                () -> firstShard.image().remoteLogs().hasObjects());
         this.access = new PerShard<>(
                 shards,
                 shard -> new StoreAccess(shard, context, store, check, setup.config(), seed(idGenerator.get())));

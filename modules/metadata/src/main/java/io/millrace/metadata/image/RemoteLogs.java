@@ -45,6 +45,11 @@ public final class RemoteLogs {
         return byTopic.keySet();
     }
 
+    /// Whether any partition has objects.
+    public boolean hasObjects() {
+        return byTopic.values().stream().flatMap(logs -> logs.values().stream()).anyMatch(log -> log.objects() != null);
+    }
+
     public StoreClock clock() {
         return clock;
     }

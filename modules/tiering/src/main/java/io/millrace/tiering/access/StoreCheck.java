@@ -12,11 +12,13 @@ import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Tests in the background that the store works, and that it belongs to this cluster: at the start with a request
-/// of each kind, and from then on by reading the owner. The first cluster that finds no owner becomes it.
+/// of each kind, and from then on by reading the owner. The first cluster that finds no owner becomes it,
+/// unless that cluster has its objects elsewhere.
 ///
 /// Runs on one event loop; any thread may ask for the result.
 public final class StoreCheck {
@@ -45,6 +47,7 @@ public final class StoreCheck {
     private final Loop loop;
     private final Clock clock;
     private final int nodeId;
+    private final BooleanSupplier hasObjects;
     private long retryNs = FIRST_RETRY_NS;
     private boolean hasTriedAllRequests;
 
@@ -53,12 +56,15 @@ public final class StoreCheck {
     private volatile boolean isOwner;
     private volatile long confirmedNs;
 
-    public StoreCheck(ObjectStore store, TieringConfig config, Loop loop, Clock clock, int nodeId) {
+    /// @param hasObjects whether the metadata names objects of any partition; called on `loop`
+    public StoreCheck(
+            ObjectStore store, TieringConfig config, Loop loop, Clock clock, int nodeId, BooleanSupplier hasObjects) {
         this.store = store;
         this.config = config;
         this.loop = loop;
         this.clock = clock;
         this.nodeId = nodeId;
+        this.hasObjects = hasObjects;
     }
 
     public Status status() {
@@ -124,13 +130,26 @@ public final class StoreCheck {
     private Promise<StoreResult<String>> readOrClaimOwner(String clusterId, int misses) {
         if (misses == MISSES_BEFORE_CLAIM) {
             var owner = ObjectBody.of((clusterId + "\n").getBytes(UTF_8));
-            return StoreResult.then(store.put(ObjectKeys.OWNER, owner, loop), _ -> readOwner());
+            var written = StoreResult.then(checkMayClaim(), _ -> store.put(ObjectKeys.OWNER, owner, loop));
+            return StoreResult.then(written, _ -> readOwner());
         }
         return readOwner()
                 .flatMap(result -> result instanceof StoreResult.Failed<String>(var failure)
                                 && failure.kind() == StoreFailure.Kind.NOT_FOUND
                         ? readOrClaimOwner(clusterId, misses + 1)
                         : Promise.completed(result));
+    }
+
+    /// A node with a mistake in its prefix must not upload records to where no other node looks for them.
+    private Promise<StoreResult<Boolean>> checkMayClaim() {
+        if (!hasObjects.getAsBoolean()) return Steps.done();
+        return store.list(ObjectKeys.TOPICS, "", loop)
+                .map(result -> result.flatMap(page -> page.entries().isEmpty()
+                        ? StoreResult.failed(
+                                StoreFailure.Kind.REFUSED,
+                                "it is empty, but this cluster has uploaded records. Give this node the same store as before,"
+                                        + " and as the other nodes; if that store is gone for good, switch tiering off for its topics first")
+                        : StoreResult.of(true)));
     }
 
     private Promise<StoreResult<Boolean>> tryAllRequests() {

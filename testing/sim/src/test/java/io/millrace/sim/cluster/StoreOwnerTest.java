@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.sim.store.SimObjectStore;
 import io.millrace.sim.store.StoreFault;
+import io.millrace.sim.store.StoreRequest;
 import io.millrace.store.ObjectBody;
 import io.millrace.tiering.access.ObjectKeys;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -47,5 +49,31 @@ class StoreOwnerTest {
 
     private static String owner(TieredCluster cluster) {
         return new String(Objects.requireNonNull(cluster.bucket.peek(ObjectKeys.OWNER)), UTF_8);
+    }
+
+    /// As with a mistake in the prefix, or a bucket that was emptied.
+    @Test
+    void aClusterWithObjectsDoesNotClaimAnEmptyStore() {
+        var cluster = new TieredCluster();
+        cluster.createColdTopic("orders", 3);
+        cluster.bucket.keys("").stream().toList().forEach(cluster.bucket::lose);
+        cluster.requests.clear();
+        cluster.runFor(1_000);
+
+        assertEquals(
+                List.of(),
+                cluster.requests.stream()
+                        .filter(requestsOf(StoreRequest.Method.PUT, ObjectKeys.OWNER))
+                        .toList());
+    }
+
+    @Test
+    void aLostOwnerIsWrittenAgainBesideTheObjects() {
+        var cluster = new TieredCluster();
+        cluster.createColdTopic("orders", 3);
+        cluster.bucket.lose(ObjectKeys.OWNER);
+        cluster.runFor(1_000);
+
+        assertEquals("sim\n", owner(cluster));
     }
 }
