@@ -8,6 +8,7 @@ import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
+import java.util.ArrayList;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,8 +66,10 @@ public final class DeletedTopics {
         dueMs = access.deletionDueMs();
     }
 
+    /// A topic whose objects cannot be deleted holds up neither the other topics, nor those that are deleted later.
     private void run(ClusterImage image) {
         isRunning = true;
+        var firstFailure = new ArrayList<StoreResult<Boolean>>(1);
         Steps.forEachPage(
                         after -> access.store().listFolders(ObjectKeys.TOPICS, after, access.loop()),
                         page -> Steps.forEach(
@@ -74,7 +77,13 @@ public final class DeletedTopics {
                                 folder -> ObjectKeys.topicOf(folder.key())
                                         .filter(image::wasDeleted)
                                         .map(this::deleteObjects)
-                                        .orElseGet(Steps::done)))
+                                        .orElseGet(Steps::done)
+                                        .flatMap(result -> {
+                                            if (result instanceof StoreResult.Failed<Boolean> && firstFailure.isEmpty())
+                                                firstFailure.add(result);
+                                            return Steps.done();
+                                        })))
+                .map(listed -> firstFailure.isEmpty() ? listed : firstFailure.getFirst())
                 .thenAccept(result -> {
                     isRunning = false;
                     if (result instanceof StoreResult.Failed<Boolean>(var failure)) {
@@ -82,6 +91,7 @@ public final class DeletedTopics {
                             LOG.warn("the objects of deleted topics cannot be deleted now: {}", failure.message());
                     } else planned = null;
                     isFailing = planned != null;
+                    if (hasNewDeletions) planned = null;
                 });
     }
 

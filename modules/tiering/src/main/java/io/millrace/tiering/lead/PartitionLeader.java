@@ -36,6 +36,9 @@ final class PartitionLeader {
     /// Sweeps are this many delays of deletions apart: twelve hours by default.
     private static final int DELAYS_PER_SWEEP = 72;
 
+    /// The pause after a failed compaction doubles so many times: up to about two hours by default.
+    private static final int MAX_COMPACTION_BACKOFFS = 8;
+
     /// The limits that the leaders of one event loop share.
     ///
     /// @param changes      how many changes run at a time
@@ -59,6 +62,7 @@ final class PartitionLeader {
 
     private boolean isSweeping;
     private int failures;
+    private int compactionFailures;
     private long nextChangeNs;
     private long nextExpiryNs;
     private long nextCompactionNs;
@@ -177,11 +181,14 @@ final class PartitionLeader {
             turns.isCompacting().set(false);
             if (result.equals(StoreResult.of(true))) {
                 compacted = compaction;
+                compactionFailures = 0;
                 Shards.execute(access.shard(), this::poll);
                 return;
             }
-            if (result instanceof StoreResult.Failed<Boolean>(var failure) && !leadership.isOver())
+            if (result instanceof StoreResult.Failed<Boolean>(var failure) && !leadership.isOver()) {
                 LOG.warn("partition {} cannot be compacted in the object store now: {}", name(), failure.message());
+                compactionFailures = Math.min(compactionFailures + 1, MAX_COMPACTION_BACKOFFS);
+            } else compactionFailures = 0;
             endCompaction(compaction);
         });
     }
@@ -197,7 +204,7 @@ final class PartitionLeader {
     private void endCompaction(StoreCompaction compaction) {
         compaction.close();
         compactionFirstId = NO_ID;
-        nextCompactionNs = access.nowNs() + access.config().tick().toNanos();
+        nextCompactionNs = access.nowNs() + (access.config().tick().toNanos() << compactionFailures);
     }
 
     private void sweep() {

@@ -1,0 +1,71 @@
+package io.millrace.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
+import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.sim.store.StoreFault;
+import io.millrace.sim.store.StoreRequest;
+import io.millrace.tiering.access.ObjectKeys;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/// A request to the store that never succeeds does not hold up other work, and is not repeated without end.
+class LastingStoreFailureTest {
+
+    private final TieredCluster cluster = new TieredCluster();
+
+    @Test
+    void objectsThatCannotBeDeletedDoNotKeepThoseOfOtherTopics() {
+        var topics = List.of("orders", "payments");
+        topics.forEach(topic -> cluster.createColdTopic(topic, 3));
+        var byKey = topics.stream().sorted(Comparator.comparing(this::prefix)).toList();
+        var stuck = prefix(byKey.getFirst());
+        var other = prefix(byKey.getLast());
+        Predicate<StoreRequest> deletions = request ->
+                request.method() == StoreRequest.Method.DELETE && request.key().startsWith(stuck);
+        cluster.fail(deletions, StoreFault.DENIED);
+
+        delete(byKey.getFirst());
+        cluster.runFor(5_000);
+        delete(byKey.getLast());
+
+        cluster.await(
+                "the other topic has no objects",
+                () -> cluster.bucket.keys(other).isEmpty());
+        assertFalse(cluster.bucket.keys(stuck).isEmpty());
+    }
+
+    @Test
+    void aCompactionThatKeepsFailingIsTriedLessAndLessOften() {
+        cluster.createTopic("prices", "cleanup.policy=compact", "min.compaction.lag.ms=600000");
+        cluster.write("prices", 3);
+        cluster.await("the records are uploaded", () -> cluster.remote("prices").endOffset() == 3);
+        var downloads = TieredCluster.requestsOf(StoreRequest.Method.GET, ".log");
+        cluster.fail(downloads, StoreFault.DENIED);
+        cluster.set("prices", "min.compaction.lag.ms", "0");
+        cluster.awaitRequest(downloads);
+
+        long early = countWithin(60_000, downloads);
+        long late = countWithin(60_000, downloads);
+        assertTrue(late < early * 3 / 4, early + " downloads in the first minute, and " + late + " in the second");
+    }
+
+    private long countWithin(int ms, Predicate<StoreRequest> matches) {
+        cluster.requests.clear();
+        cluster.runFor(ms);
+        return cluster.requests.stream().filter(matches).count();
+    }
+
+    private String prefix(String topic) {
+        return ObjectKeys.prefix(
+                cluster.nodes.image().topic(topic).orElseThrow().id());
+    }
+
+    private void delete(String topic) {
+        cluster.submit(new DeleteTopics(List.of(new TopicRef.ByName(topic))));
+    }
+}
