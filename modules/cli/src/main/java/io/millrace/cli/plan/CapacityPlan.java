@@ -30,7 +30,7 @@ final class CapacityPlan {
     private static final double CPU_PER_GB_COPIED = 16.4;
 
     private static final double CPU_PER_GB_READ = 0.7;
-    private static final double CPU_PER_GB_UPLOADED = 3.0;
+    private static final double CPU_PER_GB_UPLOADED = 3.3;
 
     /// What one consumer usually processes. A partition is read by one consumer of a group.
     private static final double PARTITION_BYTES_PER_SECOND = 10e6;
