@@ -31,11 +31,15 @@ public final class StoreReader implements RemoteReader {
 
     private static final long SEARCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
+    /// While so many searches have timed out and still wait for the store, new searches fail at once.
+    private static final int MAX_ABANDONED_SEARCHES = 64;
+
     private final StoreAccess access;
     private final Manifests manifests;
     private final Downloads downloads;
     private final ChunkCache cache;
     private final PendingLoads pending;
+    private int abandonedSearches;
 
     /// @param loopCount the number of event loops, which share the cache equally
     public StoreReader(StoreAccess access, Manifests manifests, Downloads downloads, int loopCount) {
@@ -140,6 +144,7 @@ public final class StoreReader implements RemoteReader {
     public Promise<TimeResult> findByTime(Partition partition, long timestampMs, OffsetRange offsets) {
         var summary = partition.tiers().remote().objects();
         if (summary == null) return Promise.completed(TimeResult.NONE);
+        if (abandonedSearches >= MAX_ABANDONED_SEARCHES) return Promise.completed(TimeResult.UNAVAILABLE);
         var search = new RemoteTimeSearch(
                 partition.id(),
                 timestampMs,
@@ -148,10 +153,14 @@ public final class StoreReader implements RemoteReader {
                 downloads,
                 access.context().codecs().reader());
         var result = new Promise<TimeResult>();
-        var timeout = access.loop().schedule(SEARCH_TIMEOUT_NS, () -> result.complete(TimeResult.UNAVAILABLE));
+        var timeout = access.loop().schedule(SEARCH_TIMEOUT_NS, () -> {
+            abandonedSearches++;
+            result.complete(TimeResult.UNAVAILABLE);
+        });
         search.run(summary.manifest(), () -> !result.isDone()).thenAccept(found -> {
             timeout.cancel();
-            if (!result.isDone()) result.complete(found);
+            if (result.isDone()) abandonedSearches--;
+            else result.complete(found);
         });
         return result;
     }

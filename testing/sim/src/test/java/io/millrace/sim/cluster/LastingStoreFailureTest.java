@@ -1,13 +1,19 @@
 package io.millrace.sim.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
 import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.Promise;
+import io.millrace.replica.TimeResult;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.store.StoreRequest;
 import io.millrace.tiering.access.ObjectKeys;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -52,6 +58,34 @@ class LastingStoreFailureTest {
         long early = countWithin(60_000, downloads);
         long late = countWithin(60_000, downloads);
         assertTrue(late < early * 3 / 4, early + " downloads in the first minute, and " + late + " in the second");
+    }
+
+    @Test
+    void searchesThatHaveTimedOutDoNotPileUp() {
+        cluster.createColdTopic("orders", 3);
+        cluster.fail(TieredCluster.requestsOf(StoreRequest.Method.GET, ".log"), StoreFault.DROPPED);
+        var waiting = search("orders", 2_000);
+        cluster.await("the searches time out", () -> waiting.stream().allMatch(Promise::isDone));
+
+        assertEquals(TimeResult.UNAVAILABLE, search("orders", 1).getFirst().value());
+
+        cluster.heal();
+        cluster.runFor(20_000);
+        assertInstanceOf(
+                TimeResult.Found.class, cluster.client.await(search("orders", 1).getFirst()));
+    }
+
+    /// Returns when the searches have begun.
+    private List<Promise<TimeResult>> search(String topic, int count) {
+        var leader = cluster.leader(topic);
+        var searches = new ArrayList<Promise<TimeResult>>();
+        var process =
+                TestCluster.process(cluster.nodes.node(leader.state().leader())).process();
+        process.loops().getFirst().execute(() -> {
+            while (searches.size() < count) searches.add(leader.tiers().findByTime(0, new OffsetRange(0, 3)));
+        });
+        cluster.await("the searches begin", () -> !searches.isEmpty());
+        return searches;
     }
 
     private long countWithin(int ms, Predicate<StoreRequest> matches) {
