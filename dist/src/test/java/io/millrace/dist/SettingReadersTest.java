@@ -10,6 +10,7 @@ import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.DelegationTokenSettings;
 import io.millrace.config.GroupSettingRanges;
 import io.millrace.config.GroupSettings;
+import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.ShareGroupSettings;
@@ -49,6 +50,7 @@ class SettingReadersTest {
             ShareGroupSettings.class,
             DeadLetterSettings.class,
             DelegationTokenSettings.class,
+            ObjectStoreSettings.class,
             TopicSettings.class,
             GroupSettings.class);
 
