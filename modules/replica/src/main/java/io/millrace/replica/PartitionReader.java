@@ -70,10 +70,13 @@ public final class PartitionReader {
         return readWithin(reader, offset, maxBytes, atLeastOneBatch);
     }
 
-    /// Only leaders read the store. The image of a follower may not have the latest upload or deletion yet.
+    /// Only leaders read the store. The image of a follower may not have the latest upload or deletion yet,
+    /// so a follower that serves without a quorum reads only as far as the store goes in its image.
     private ReadResult readRemote(ReadContext reader, long offset, int maxBytes, boolean atLeastOneBatch) {
         var tiers = partition.tiers();
-        boolean isForLeader = !partition.isLeader() && !partition.servesWithoutQuorum();
+        boolean canStandIn =
+                partition.servesWithoutQuorum() && offset < tiers.remote().endOffset();
+        boolean isForLeader = !partition.isLeader() && !canStandIn;
         if (isForLeader && tiers.isTiered() && offset >= tiers.remote().startOffset())
             return new ReadResult.Refused(Errors.NOT_LEADER_OR_FOLLOWER, -1, -1);
         if (offset < partition.logStartOffset()) return outOfRange(offset);

@@ -20,12 +20,17 @@ import io.millrace.rpc.FetchedPartition;
 import io.millrace.rpc.LeaderEndpoint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Other nodes that do nothing by themselves: tests inspect the requests and complete them.
 final class ManualPeers implements Peers {
+
+    /// The nodes that do not respond, while there is no quorum to replace them.
+    final Set<Integer> lostNodes = new HashSet<>();
 
     /// Whether the quorum has responded recently.
     boolean hasQuorumContact = true;
@@ -96,7 +101,7 @@ final class ManualPeers implements Peers {
 
     @Override
     public boolean isLost(int node) {
-        return false;
+        return lostNodes.contains(node);
     }
 
     @Override

@@ -44,11 +44,12 @@ class PartitionTiersTest {
         }
     }
 
+    private final ManualPeers peers = new ManualPeers();
     private final ReplicaFixture node;
     private long version;
 
     PartitionTiersTest(@TempDir Path dir) throws IOException {
-        node = new ReplicaFixture(dir);
+        node = new ReplicaFixture(dir, peers);
         node.shards.setRemoteReaders(new PerShard<>(node.shards, _ -> new SilentStore()));
         node.change(new MetadataRecord.FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.OBJECT_STORAGE.number()));
         var partition = node.orders("remote.storage.enable", "true", "segment.ms", "1000");
@@ -179,5 +180,24 @@ class PartitionTiersTest {
         assertEquals(
                 List.of(6L, 6L),
                 List.of(partition().tiers().localStartOffset(), partition().logEndOffset()));
+    }
+
+    /// It has deleted what its leader has deleted, but its image lacks the last upload.
+    @Test
+    void aFollowerThatServesWithoutAQuorumDoesNotSkipWhatItHasInNeitherTier() {
+        node.configure("local.retention.bytes", "0");
+        commit(0, 6, 0, 0);
+        assertEquals(6, partition().tiers().localStartOffset());
+        var nodes = List.of(ReplicaFixture.NODE, 2);
+        node.change(new MetadataRecord.PartitionChanged(
+                ID.topicId(), 0, new PartitionState(nodes, nodes, List.of(), 2, 1, 1)));
+        commit(0, 3, 0, 0);
+        peers.lostNodes.add(2);
+
+        var consumer = new ReadContext.Consumer(-1, -1, true, false);
+        assertInstanceOf(ReadResult.Download.class, partition().read(consumer, 2, 1_000, true));
+        assertEquals(
+                new ReadResult.Refused(Errors.NOT_LEADER_OR_FOLLOWER, -1, -1),
+                partition().read(consumer, 3, 1_000, true));
     }
 }
