@@ -125,6 +125,11 @@ request POST "dlq/dlq.$group/purge" --data '{"redriven": true}'
 request DELETE "topics/dlq.$group"
 
 echo
+echo '# What is on the disks and in the object store, and a check of the objects'
+request GET storage || echo 'the cluster has no object store'
+request POST storage/verify --data '{"topic": "'"$topic"'"}' || echo 'the cluster has no object store'
+
+echo
 echo '# A user, who may read the topic if the cluster has access control'
 request POST users --data '{"name": "'"$user"'", "password": "'"$key"'"}'
 request PUT "users/$user" --data '{"password": "'"$key$key"'"}'
