@@ -13,8 +13,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -34,6 +37,10 @@ final class FolderStore implements BlockingStore {
 
     /// A deletion may remove an empty directory just before a file is moved there.
     private static final int MAX_MOVES = 10;
+
+    /// Backups have password hashes. The group keeps its access, for nodes that run as different users.
+    private static final FileAttribute<?> PERMISSIONS =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----"));
 
     private interface Access<T> {
         StoreResult<T> run() throws IOException;
@@ -58,7 +65,8 @@ final class FolderStore implements BlockingStore {
             var file = fileOf(key);
             var staged = staging().resolve(UUID.randomUUID().toString());
             try {
-                try (var channel = FileChannel.open(staged, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                try (var channel = FileChannel.open(
+                        staged, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PERMISSIONS)) {
                     new BodyStream(body, progress).transferTo(Channels.newOutputStream(channel));
                     channel.force(true);
                 }

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,15 @@ class FolderStoreTest extends ObjectStoreContract {
 
     private static StoreCalls open(Path root) {
         return StoreCalls.open("file://" + root, Map.of(), STALL_LIMIT);
+    }
+
+    @Test
+    void otherUsersCannotReadTheObjects() throws IOException {
+        try (var store = open(directory)) {
+            value(store.put("backups/key", "password hashes"));
+        }
+        assertFalse(Files.getPosixFilePermissions(directory.resolve("backups/key"))
+                .contains(PosixFilePermission.OTHERS_READ));
     }
 
     @Test
