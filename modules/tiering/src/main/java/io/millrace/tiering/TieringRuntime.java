@@ -39,12 +39,7 @@ public final class TieringRuntime {
         this.store = new MeteredStore(setup.store(), context.metrics());
         var firstShard = shards.all().getFirst();
         this.check = new StoreCheck(
-                store,
-                setup.config(),
-                firstShard.loop(),
-                context.clock(),
-                context.nodeId(),
-                () -> firstShard.image().remoteLogs().hasObjects());
+                store, setup.config(), firstShard.loop(), context.clock(), context.nodeId(), firstShard::image);
         this.access = new PerShard<>(
                 shards,
                 shard -> new StoreAccess(shard, context, store, check, setup.config(), seed(idGenerator.get())));
@@ -106,7 +101,7 @@ public final class TieringRuntime {
         first.loop().schedule(first.config().tick().toNanos(), () -> {
             scheduleTick();
             backups.tick();
-            if (backups.isResponsible(first.image()) && !first.config().isReadOnly()) deletedTopics.tick();
+            if (backups.isResponsible() && !first.config().isReadOnly()) deletedTopics.tick();
         });
     }
 

@@ -2,6 +2,8 @@ package io.millrace.tiering.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -12,7 +14,7 @@ import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,12 +44,16 @@ public final class StoreCheck {
     /// One false response must not hand the store of another cluster to this cluster.
     private static final int MISSES_BEFORE_CLAIM = 3;
 
+    /// For so long after a start it is no error that another node has yet to claim the store.
+    private static final long CLAIM_WAIT_NS = TimeUnit.SECONDS.toNanos(15);
+
     private final ObjectStore store;
     private final TieringConfig config;
     private final Loop loop;
     private final Clock clock;
     private final int nodeId;
-    private final BooleanSupplier hasObjects;
+    private final Supplier<ClusterImage> image;
+    private final long createdNs;
     private long retryNs = FIRST_RETRY_NS;
     private boolean hasTriedAllRequests;
 
@@ -56,15 +62,16 @@ public final class StoreCheck {
     private volatile boolean isOwner;
     private volatile long confirmedNs;
 
-    /// @param hasObjects whether the metadata names objects of any partition; called on `loop`
+    /// @param image that of `loop`
     public StoreCheck(
-            ObjectStore store, TieringConfig config, Loop loop, Clock clock, int nodeId, BooleanSupplier hasObjects) {
+            ObjectStore store, TieringConfig config, Loop loop, Clock clock, int nodeId, Supplier<ClusterImage> image) {
         this.store = store;
         this.config = config;
         this.loop = loop;
         this.clock = clock;
         this.nodeId = nodeId;
-        this.hasObjects = hasObjects;
+        this.image = image;
+        this.createdNs = clock.monotonicNs();
     }
 
     public Status status() {
@@ -142,7 +149,7 @@ public final class StoreCheck {
 
     /// A node with a mistake in its prefix must not upload records to where no other node looks for them.
     private Promise<StoreResult<Boolean>> checkMayClaim() {
-        if (!hasObjects.getAsBoolean()) return Steps.done();
+        if (!image.get().remoteLogs().hasObjects()) return Promise.completed(checkIsFirstNode());
         return store.list(ObjectKeys.TOPICS, "", loop)
                 .map(result -> result.flatMap(page -> page.entries().isEmpty()
                         ? StoreResult.failed(
@@ -150,6 +157,19 @@ public final class StoreCheck {
                                 "it is empty, but this cluster has uploaded records. Give this node the same store as before,"
                                         + " and as the other nodes; if that store is gone for good, switch tiering off for its topics first")
                         : StoreResult.of(true)));
+    }
+
+    /// If any node could claim an empty store, nodes with different stores would each claim their own.
+    private StoreResult<Boolean> checkIsFirstNode() {
+        int first = image.get().nodes().stream().mapToInt(Node::id).min().orElse(-1);
+        if (first == nodeId) return StoreResult.of(true);
+        if (first < 0 || (status.equals(UNCHECKED) && clock.monotonicNs() - createdNs < CLAIM_WAIT_NS))
+            return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, UNCHECKED.problem());
+        return StoreResult.failed(
+                StoreFailure.Kind.REFUSED,
+                ("node %d has not claimed it for this cluster. Start that node with the same store as this node;"
+                                + " a folder must be mounted on all machines")
+                        .formatted(first));
     }
 
     private Promise<StoreResult<Boolean>> tryAllRequests() {
@@ -172,7 +192,7 @@ public final class StoreCheck {
     }
 
     private void report(Status found) {
-        if (found.equals(status)) return;
+        if (found.equals(status) || found.equals(UNCHECKED)) return;
         status = found;
         if (found.isUsable()) LOG.info("the object store {} works", store.location());
         else

@@ -4,8 +4,6 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -18,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The part of a node in the backups of its cluster. The active node with the lowest id advances the [StoreClock]
+/// The part of a node in the backups of its cluster. The node on [duty][BackupDuty] advances the [StoreClock]
 /// and takes backups; in a read-only cluster it follows those of the store's owner instead. If two nodes take
 /// themselves for it, no harm is done. Belongs to the first event loop.
 ///
@@ -34,6 +32,7 @@ public final class Backups {
     private final BackupWriter writer;
     private final BackupFollower follower;
     private final BackupSchedule schedule;
+    private final BackupDuty duty;
     private boolean isFailing;
 
     /// Of the newest backup; without one, the start of this node. Read by the thread that collects metrics.
@@ -51,6 +50,7 @@ public final class Backups {
         this.follower = new BackupFollower(stored, cluster, schemaLog, access::onFileThread, this::send);
         this.schedule =
                 new BackupSchedule(access::nowNs, access::after, access.config().tick(), this::run);
+        this.duty = new BackupDuty(context.nodeId());
         this.backupWallMs = context.clock().wallMs();
         context.metrics()
                 .gauge(
@@ -63,36 +63,31 @@ public final class Backups {
     public void onMetadataUpdate(ClusterImage before) {
         var logs = access.image().remoteLogs();
         if (logs.clock().backupWallMs() != 0) backupWallMs = logs.clock().backupWallMs();
-        if (!isResponsible(access.image())) writer.forget();
-        else if (!isResponsible(before)) tick();
+        duty.onClock(before.remoteLogs().clock(), logs.clock());
+        if (!isResponsible()) writer.forget();
+        else if (!duty.isOnDuty(before)) tick();
         else if (!access.config().isReadOnly()
                 && !logs.changedSince(before.remoteLogs()).isEmpty()) schedule.onUpload();
     }
 
     /// Called on each node at each [TieringConfig#tick].
     public void tick() {
-        if (!isResponsible(access.image())) return;
+        // the owner of the store may be gone, so a read-only cluster does not count missing backups
+        if (!access.config().isReadOnly()) duty.onTick();
+        if (!isResponsible()) return;
         if (!access.config().isReadOnly())
             advance(new StoreClock(Math.max(1, access.time().nowMs()), 0, 0));
         schedule.onTick();
     }
 
-    /// A backup during a restore would lack the offsets and schemas that are not back yet.
-    public boolean isResponsible(ClusterImage image) {
-        if (!image.level().includes(ClusterLevel.OBJECT_STORAGE)
-                || image.remoteLogs().isRestoring()) return false;
-        return image.nodes().stream()
-                        .filter(Node::isActive)
-                        .mapToInt(Node::id)
-                        .min()
-                        .orElse(-1)
-                == access.context().nodeId();
+    /// Whether this node is on [duty][BackupDuty].
+    public boolean isResponsible() {
+        return duty.isOnDuty(access.image());
     }
 
     private Promise<Boolean> run() {
         boolean isReadOnly = access.config().isReadOnly();
-        if (!isResponsible(access.image()) || !(isReadOnly || access.check().mayWrite()))
-            return Promise.completed(false);
+        if (!isResponsible() || !(isReadOnly || access.check().mayWrite())) return Promise.completed(false);
         var round = isReadOnly
                 ? follower.follow()
                 : writer.backUp(access.context().clock().wallMs());
@@ -101,6 +96,7 @@ public final class Backups {
             switch (result) {
                 case StoreResult.Success<StoreClock>(var clock) -> {
                     if (isFailing) LOG.info("{} works again", work);
+                    duty.onOwnBackup(clock);
                     advance(clock);
                 }
                 case StoreResult.Failed<StoreClock>(var failure) -> {

@@ -61,6 +61,29 @@ class LastingStoreFailureTest {
     }
 
     @Test
+    void theNextNodeTakesTheBackupsWhileTheFirstCannotUseTheStore() {
+        cluster.createColdTopic("orders", 3);
+        cluster.fail(request -> request.node() == 1, StoreFault.DENIED);
+        delete("orders");
+        cluster.await("its objects are deleted", () -> cluster.objects().isEmpty());
+        assertEquals(List.of(2), nodesThatBackUp());
+
+        cluster.heal();
+        cluster.runFor(6_000);
+        assertEquals(List.of(1), nodesThatBackUp());
+    }
+
+    private List<Integer> nodesThatBackUp() {
+        cluster.requests.clear();
+        cluster.runFor(2_000);
+        return cluster.requests.stream()
+                .filter(TieredCluster.requestsOf(StoreRequest.Method.PUT, ".backup"))
+                .map(StoreRequest::node)
+                .distinct()
+                .toList();
+    }
+
+    @Test
     void searchesThatHaveTimedOutDoNotPileUp() {
         cluster.createColdTopic("orders", 3);
         cluster.fail(TieredCluster.requestsOf(StoreRequest.Method.GET, ".log"), StoreFault.DROPPED);

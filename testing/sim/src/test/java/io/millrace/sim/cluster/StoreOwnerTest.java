@@ -76,4 +76,18 @@ class StoreOwnerTest {
 
         assertEquals("sim\n", owner(cluster));
     }
+
+    /// Node 3 finds no objects, as if its folder were not mounted.
+    @Test
+    void onlyOneNodeClaimsAnEmptyStore() {
+        var cluster = new TieredCluster(100_000, request -> request.node() == 3 ? StoreFault.HIDDEN : StoreFault.NONE);
+        cluster.runFor(15_000);
+        assertEquals(
+                List.of(1),
+                cluster.requests.stream()
+                        .filter(requestsOf(StoreRequest.Method.PUT, ObjectKeys.OWNER))
+                        .map(StoreRequest::node)
+                        .distinct()
+                        .toList());
+    }
 }
