@@ -4,6 +4,7 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DerivedDefaults;
 import io.millrace.config.LayeredServerConfig;
+import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.SettingRegistry;
 import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
@@ -49,7 +50,10 @@ final class TieringSettingRules {
         var values = server.topicValues(after);
         boolean isSwitched = changed.contains(ENABLE);
         if (!values.get(TopicSettings.REMOTE_STORAGE))
-            return isSwitched ? validateDisabling(topic, values) : Optional.empty();
+            return isSwitched
+                    ? validateDisabling(
+                            topic, after.containsKey(ENABLE) && values.get(TopicSettings.REMOTE_DELETE_ON_DISABLE))
+                    : Optional.empty();
         var refusal = isSwitched && after.containsKey(ENABLE)
                 ? validateEnabling(topic)
                 : Optional.<ConfigSchema.ConfigError>empty();
@@ -62,17 +66,19 @@ final class TieringSettingRules {
     private Optional<ConfigSchema.ConfigError> validateEnabling(String topic) {
         if (!server.hasObjectStore())
             return invalid(ENABLE + "=true needs an object store: start all nodes with --object-store URL.");
+        if (server.values().get(ObjectStoreSettings.READ_ONLY))
+            return invalid("A read-only cluster uploads nothing, so its topics cannot have " + ENABLE + "=true.");
         if (!image.level().includes(ClusterLevel.OBJECT_STORAGE))
             return Optional.of(ConfigChanges.needsUpgrade(ENABLE));
         if (TopicNameRules.isInternal(topic)) return invalid("An internal topic cannot have " + ENABLE + "=true.");
         return Optional.empty();
     }
 
-    private Optional<ConfigSchema.ConfigError> validateDisabling(String topic, ConfigValues values) {
+    private Optional<ConfigSchema.ConfigError> validateDisabling(String topic, boolean isDeletionRequested) {
         boolean hasRemoteRecords = image.topic(topic).stream()
                 .flatMap(found -> image.remoteLogs().ofTopic(found.id()).values().stream())
                 .anyMatch(RemoteLog::hasRecords);
-        if (!hasRemoteRecords || values.get(TopicSettings.REMOTE_DELETE_ON_DISABLE)) return Optional.empty();
+        if (!hasRemoteRecords || isDeletionRequested) return Optional.empty();
         return invalid(("Topic %s has records in the object store. To keep them and stop uploads, set %s=true instead."
                         + " To delete them, set %s=true together with %s=false.")
                 .formatted(

@@ -43,6 +43,12 @@ class TieringSettingRulesTest {
     }
 
     @Test
+    void aReadOnlyClusterTiersNoTopicsOfItsOwn() {
+        cluster.restartWith(Map.of("object.store.url", "s3://records", "object.store.read.only", "true"));
+        assertTrue(set("remote.storage.enable", "true").contains("read-only"));
+    }
+
+    @Test
     void tieringNeedsACompleteUpgrade() {
         cluster = TestController.withNodes(1);
         createTopic();
@@ -60,10 +66,12 @@ class TieringSettingRulesTest {
     }
 
     @Test
-    void removingTheSettingDisablesTieringIfThatIsTheDefault() {
+    void theSettingOfATopicWithObjectsCannotBeRemovedIfTheDefaultIsOff() {
         assertEquals("", set("remote.storage.enable", "true"));
         uploadRecords();
         cluster.restartWith(Map.of("object.store.url", "s3://records", "log.remote.storage.enable", "false"));
+        assertTrue(set("remote.storage.enable", null).contains("has records in the object store"));
+        assertEquals("", set("remote.log.delete.on.disable", "true"));
         assertTrue(set("remote.storage.enable", null).contains("has records in the object store"));
         cluster.restartWith(WITH_STORE);
         assertEquals("", set("remote.storage.enable", null));
