@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.Disk;
+import io.millrace.model.OffsetRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,12 +16,20 @@ import java.util.stream.Collectors;
 /// entries from the batches after the recovery point.
 public final class EpochHistory {
 
-    private record Entry(int epoch, long startOffset) {}
+    /// A leader epoch, and the offset at which it begins.
+    public record Entry(int epoch, long startOffset) {}
 
     private final List<Entry> entries = new ArrayList<>();
     private boolean isDirty;
 
     public EpochHistory() {}
+
+    /// @param entries in order
+    public static EpochHistory of(List<Entry> entries) {
+        var history = new EpochHistory();
+        history.entries.addAll(entries);
+        return history;
+    }
 
     /// Reads the checkpoint file.
     public static EpochHistory read(Disk disk, Path file) throws IOException {
@@ -65,6 +74,14 @@ public final class EpochHistory {
     /// The start offset of each epoch.
     Set<Long> startOffsets() {
         return entries.stream().map(Entry::startOffset).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /// The epochs of these offsets, as far as they are known. None begins before the first offset.
+    public List<Entry> within(OffsetRange offsets) {
+        var copy = of(entries);
+        copy.truncateFromStart(offsets.first());
+        copy.truncateFromEnd(offsets.end());
+        return List.copyOf(copy.entries);
     }
 
     /// Adds the entries of `later`.

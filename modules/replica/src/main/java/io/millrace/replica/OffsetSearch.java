@@ -5,6 +5,7 @@ import io.millrace.log.EpochHistory;
 import io.millrace.log.Log;
 import io.millrace.log.read.BatchTimeLookup;
 import io.millrace.log.read.TimeLookup;
+import io.millrace.model.Promise;
 import io.millrace.model.record.RecordReader;
 
 /// Finds offsets of a partition by time and by leader epoch. Look-ups by time block: run them on a file thread.
@@ -44,5 +45,15 @@ public final class OffsetSearch {
     public EpochEnd endOfEpoch(int epoch) {
         boolean mayContinue = partition.role().followerState() != null && epoch >= epochs().latest();
         return mayContinue ? new EpochEnd(epoch, Long.MAX_VALUE) : epochs().endOffsetFor(epoch, log.endOffset());
+    }
+
+    /// The same, also for an epoch that ends before the local log. If the store does not respond, such an epoch
+    /// ends where the local log begins: that may hide a truncation, but does not hold up a reader of the disk.
+    public Promise<EpochEnd> findEndOfEpoch(int epoch) {
+        var local = endOfEpoch(epoch);
+        var store = partition.tiers().remoteReader();
+        return store == null || epoch < 0 || !epochs().isBeforeFirstEpoch(epoch)
+                ? Promise.completed(local)
+                : store.findEndOfEpoch(partition, epoch).map(remote -> remote.orElse(local));
     }
 }

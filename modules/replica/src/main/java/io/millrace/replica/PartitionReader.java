@@ -66,8 +66,15 @@ public final class PartitionReader {
                     : null;
             if (truncation != null) return truncation;
             if (offset > log.endOffset()) return outOfRange(offset);
+            if (isIntactOnlyInStore(offset)) return readRemote(reader, offset, maxBytes, atLeastOneBatch);
         }
         return readWithin(reader, offset, maxBytes, atLeastOneBatch);
+    }
+
+    private boolean isIntactOnlyInStore(long offset) {
+        return log.isQuarantined(offset)
+                && offset < partition.tiers().remote().endOffset()
+                && !corruptionDetector.mayBeRestored();
     }
 
     /// Only leaders read the store. The image of a follower may not have the latest upload or deletion yet,
@@ -91,8 +98,12 @@ public final class PartitionReader {
             case RemoteReader.Result.Batches(var slice) -> records(reader, slice, highWatermark);
             case RemoteReader.Result.Missing(var download) -> download;
             case RemoteReader.Result.Lost() -> refusedOffset(Errors.CORRUPT_MESSAGE);
-            case RemoteReader.Result.End() ->
-                readWithin(reader, Math.min(tiers.localStartOffset(), log.endOffset()), maxBytes, atLeastOneBatch);
+            case RemoteReader.Result.End() -> {
+                long next = offset < tiers.localStartOffset()
+                        ? tiers.localStartOffset()
+                        : tiers.remote().endOffset();
+                yield readWithin(reader, Math.min(next, log.endOffset()), maxBytes, atLeastOneBatch);
+            }
         };
     }
 

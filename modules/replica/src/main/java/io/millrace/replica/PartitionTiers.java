@@ -1,5 +1,7 @@
 package io.millrace.replica;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicSettings;
 import io.millrace.log.Log;
 import io.millrace.log.SegmentSpan;
 import io.millrace.log.TierableLog;
@@ -7,6 +9,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.controller.StoreCommand.Replacement;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
@@ -58,12 +61,26 @@ public final class PartitionTiers {
                         .isReplacing(partition.id(), partition.leadership().epoch());
     }
 
-    /// Whether its records belong in the store, by the settings of the topic and of this node.
+    /// Whether its records belong in the store. Once it has objects, only the topic's own setting switches that
+    /// off: the default may differ between nodes, and no rule checks it against the topics.
     public boolean isEnabled() {
-        return settings().isEnabled()
+        var reader = replication.remoteReader();
+        return reader != null
+                && !reader.isReadOnly()
                 && mayBeTiered
-                && replication.remoteReader() != null
+                && (settings().isEnabled() || (remote().objects() != null && !isSwitchedOff()))
                 && replication.image().level().includes(ClusterLevel.OBJECT_STORAGE);
+    }
+
+    /// Whether its records are uploaded.
+    public boolean isCopying() {
+        return isEnabled() && !settings().isCopyDisabled();
+    }
+
+    /// Whether the topic itself has `remote.storage.enable=false`.
+    public boolean isSwitchedOff() {
+        var own = ConfigValues.of(replication.image().config(ConfigResource.topic(partition.topic())));
+        return own.isSet(TopicSettings.REMOTE_STORAGE.name()) && !own.get(TopicSettings.REMOTE_STORAGE);
     }
 
     /// Internal topics and schemas stay on the disks.
@@ -101,8 +118,14 @@ public final class PartitionTiers {
     }
 
     /// Deletes the records before `offset`; those of a tiered partition once the controller has committed that.
+    /// A followed partition starts where its source does.
     void advanceStart(long offset) throws IOException {
-        if (offset <= startOffset()) return;
+        if (offset <= startOffset()
+                || replication
+                        .image()
+                        .remoteLogs()
+                        .followed()
+                        .contains(partition.id().topicId())) return;
         if (isTiered())
             replication
                     .remoteLogs()

@@ -1,8 +1,10 @@
 package io.millrace.replica;
 
+import io.millrace.log.EpochEnd;
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the records that partitions have in the object store. Belongs to one event loop.
@@ -37,4 +39,11 @@ public interface RemoteReader {
     /// The first record within `offsets` whose timestamp is `timestampMs` or later, or the first with the
     /// [#MAX_TIMESTAMP]. Completes within seconds.
     Promise<TimeResult> findByTime(Partition partition, long timestampMs, OffsetRange offsets);
+
+    /// Where a leader epoch ends, if a later epoch begins in the store. Completes within seconds; empty if the
+    /// store does not respond in time.
+    Promise<Optional<EpochEnd>> findEndOfEpoch(Partition partition, int epoch);
+
+    /// Whether the store belongs to another cluster, so that nothing is uploaded.
+    boolean isReadOnly();
 }

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.log.EpochEnd;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.ObjectId;
@@ -16,6 +18,7 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -31,11 +34,21 @@ class PartitionTiersTest {
     private static final PartitionId ID = new PartitionId(ReplicaFixture.ORDERS, 0);
 
     /// A store whose downloads never end.
-    private static final class SilentStore implements RemoteReader {
+    private final class SilentStore implements RemoteReader {
 
         @Override
         public Result read(Partition partition, Request request) {
             return new Result.Missing(new ReadResult.Download(new Promise<>(), 0));
+        }
+
+        @Override
+        public Promise<Optional<EpochEnd>> findEndOfEpoch(Partition partition, int epoch) {
+            return new Promise<>();
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            return isReadOnly;
         }
 
         @Override
@@ -46,9 +59,12 @@ class PartitionTiersTest {
 
     private final ManualPeers peers = new ManualPeers();
     private final ReplicaFixture node;
+    private final Path dir;
     private long version;
+    private boolean isReadOnly;
 
     PartitionTiersTest(@TempDir Path dir) throws IOException {
+        this.dir = dir;
         node = new ReplicaFixture(dir, peers);
         node.shards.setRemoteReaders(new PerShard<>(node.shards, _ -> new SilentStore()));
         node.change(new MetadataRecord.FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.OBJECT_STORAGE.number()));
@@ -123,11 +139,63 @@ class PartitionTiersTest {
     }
 
     @Test
+    void aFollowedPartitionDeletesNothingItself() throws IOException {
+        commit(0, 6, 0, 0);
+        node.change(new MetadataRecord.TopicFollowed(ID.topicId()));
+        partition().tiers().advanceStart(3);
+        node.loop.advanceTime(1_000);
+        assertEquals(0, partition().logStartOffset());
+        assertEquals(0, peers.pendingCommands());
+    }
+
+    @Test
+    void recordsThatAreCorruptOnTheDiskAreReadFromTheStore() throws IOException {
+        var segment = dir.resolve("orders-0").resolve("%020d.log".formatted(3));
+        var bytes = Files.readAllBytes(segment);
+        bytes[70] ^= 1;
+        Files.write(segment, bytes);
+        new ScrubScheduler(
+                        node.shards, node.context, node.context.logDirectories().main())
+                .start();
+        for (int i = 0; i < 200; i++) {
+            node.loop.advanceTime(1_000);
+            node.files.later();
+            node.runUntilIdle();
+        }
+        commit(0, 3, 0, 0);
+        assertEquals(new ReadResult.Refused(Errors.CORRUPT_MESSAGE, 9, 0), read(3));
+
+        commit(0, 6, 0, 0);
+        assertInstanceOf(ReadResult.Download.class, read(3));
+        assertFalse(read(0) instanceof ReadResult.Download);
+    }
+
+    @Test
     void aTieredLogIsNotCompactedOnTheDisk() {
         node.configure("cleanup.policy", "compact");
         assertFalse(partition().maintenance().isCompacted());
         node.configure("remote.storage.enable", "false");
         assertTrue(partition().maintenance().isCompacted());
+    }
+
+    @Test
+    void aReadOnlyClusterCompactsItsOwnTopicsOnTheDisk() {
+        isReadOnly = true;
+        node.configure("cleanup.policy", "compact");
+        assertTrue(partition().maintenance().isCompacted());
+    }
+
+    @Test
+    void theDefaultDoesNotSwitchTieringOffForAPartitionWithObjects() {
+        node.change(new MetadataRecord.ConfigUnset(ConfigResource.topic("orders"), "remote.storage.enable"));
+        assertFalse(partition().tiers().isEnabled());
+        commit(0, 6, 0, 0);
+        assertTrue(partition().tiers().isEnabled());
+        assertFalse(partition().tiers().isSwitchedOff());
+
+        node.configure("remote.storage.enable", "false");
+        assertFalse(partition().tiers().isEnabled());
+        assertTrue(partition().tiers().isSwitchedOff());
     }
 
     @Test

@@ -54,19 +54,22 @@ public final class OffsetForLeaderEpochHandler
                 context,
                 topic,
                 index,
-                (_, partition) -> Promise.completed(response(context, partition, requested)),
+                (_, partition) -> response(context, partition, requested),
                 code -> errorResponse(index, code));
     }
 
-    private static EpochEndOffset response(
+    private static Promise<EpochEndOffset> response(
             RequestContext context, Partition partition, OffsetForLeaderPartition requested) {
         var error = partition.checkLeaderEpoch(requested.currentLeaderEpoch());
-        if (error != Errors.NONE) return errorResponse(requested.partition(), context.countError(error));
-        var end = partition.offsetSearch().endOfEpoch(requested.leaderEpoch());
-        return new EpochEndOffset()
-                .setPartition(requested.partition())
-                .setLeaderEpoch(end.epoch())
-                .setEndOffset(end.endOffset());
+        if (error != Errors.NONE)
+            return Promise.completed(errorResponse(requested.partition(), context.countError(error)));
+        return partition
+                .offsetSearch()
+                .findEndOfEpoch(requested.leaderEpoch())
+                .map(end -> new EpochEndOffset()
+                        .setPartition(requested.partition())
+                        .setLeaderEpoch(end.epoch())
+                        .setEndOffset(end.endOffset()));
     }
 
     private static EpochEndOffset errorResponse(int index, Errors code) {

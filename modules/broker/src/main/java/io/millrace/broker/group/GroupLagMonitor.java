@@ -47,7 +47,11 @@ final class GroupLagMonitor {
     static final int MAX_MEASURED_OFFSETS = 10_000;
     static final int MAX_LOOKUPS_PER_ROUND = 500;
 
+    /// Of these, so many may be in the object store, for the partitions of each loop: each downloads megabytes.
+    static final int MAX_DOWNLOADS_PER_ROUND = 2;
+
     private static final long READ_FAILED = Long.MIN_VALUE;
+    private static final long POSTPONED = Long.MIN_VALUE + 1;
     private static final Logger LOG = LoggerFactory.getLogger(GroupLagMonitor.class);
 
     /// Knows up to where some groups have read.
@@ -197,6 +201,7 @@ final class GroupLagMonitor {
         var requested = awaitingTimestamp.stream().limit(MAX_LOOKUPS_PER_ROUND).toList();
         queryOwners(requested, this::lookUpTimestamps).thenAccept(times -> {
             times.forEach((lag, timeMs) -> {
+                if (timeMs == POSTPONED) return;
                 awaitingTimestamp.remove(lag);
                 if (timeMs == READ_FAILED) awaitingTimestamp.add(lag);
                 else lag.onTimestamp(lag.measurement().firstUncommitted(), timeMs);
@@ -221,6 +226,7 @@ final class GroupLagMonitor {
     private static Promise<List<Long>> withRemoteTimestamps(
             Shard owner, List<PartitionLag> requested, List<Long> localTimes) {
         var times = new ArrayList<Promise<Long>>();
+        int downloads = 0;
         for (int i = 0; i < localTimes.size(); i++) {
             var lag = requested.get(i);
             var partition = owner.partitionIfOpen(lag.topicId(), lag.partition());
@@ -228,10 +234,9 @@ final class GroupLagMonitor {
             boolean isRemote = partition != null
                     && first >= partition.logStartOffset()
                     && first < partition.tiers().localStartOffset();
-            times.add(
-                    isRemote && partition != null
-                            ? remoteTimestamp(partition, first)
-                            : Promise.completed(localTimes.get(i)));
+            if (partition == null || !isRemote) times.add(Promise.completed(localTimes.get(i)));
+            else if (downloads++ < MAX_DOWNLOADS_PER_ROUND) times.add(remoteTimestamp(partition, first));
+            else times.add(Promise.completed(POSTPONED));
         }
         return Promise.allOf(times);
     }

@@ -3,17 +3,31 @@ package io.millrace.broker.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.BrokerFixture;
+import io.millrace.log.EpochEnd;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.replica.Partition;
+import io.millrace.replica.PerShard;
+import io.millrace.replica.RemoteReader;
+import io.millrace.replica.TimeResult;
 import io.millrace.request.FileTaskRunner;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
@@ -158,6 +172,54 @@ class GroupLagMonitorTest {
         fixture.runLoops();
         assertEquals(0, fixture.files.waiting());
         assertEquals(7, seconds("g", 0), "the lag grows with the clock");
+    }
+
+    @Test
+    void lagsInTheObjectStoreTakeTurnsForAFewDownloads() {
+        var store = new SearchedStore(new ArrayList<>());
+        fixture.shards.setRemoteReaders(new PerShard<>(fixture.shards, _ -> store));
+        fixture.createOrders(1);
+        var objects = new ManifestSummary(
+                new ObjectRef(new ObjectId(0, 1), 1, 1),
+                new OffsetRange(0, 100),
+                0,
+                1,
+                1,
+                new ManifestSummary.Oldest(100, 1, 1),
+                new ManifestSummary.Compaction(0, 0, 0, ManifestSummary.NEVER));
+        fixture.applyRecords(new MetadataRecord.RemoteLogSet(
+                new PartitionId(BrokerFixture.ORDERS, 0), new RemoteLog(1, 0, objects)));
+        fixture.runAll();
+
+        for (int round = 0; round < 3; round++) {
+            for (int group = 0; group < 5; group++) commit("g" + group, 0, 10L * group + round);
+            runRound();
+        }
+        assertEquals(List.of(0L, 10L, 21L, 31L, 42L, 2L), store.offsets());
+    }
+
+    /// Notes from which offsets on it is searched.
+    private record SearchedStore(List<Long> offsets) implements RemoteReader {
+        @Override
+        public Promise<TimeResult> findByTime(Partition partition, long timestampMs, OffsetRange range) {
+            offsets.add(range.first());
+            return Promise.completed(TimeResult.NONE);
+        }
+
+        @Override
+        public Result read(Partition partition, Request request) {
+            return new Result.End();
+        }
+
+        @Override
+        public Promise<Optional<EpochEnd>> findEndOfEpoch(Partition partition, int epoch) {
+            return new Promise<>();
+        }
+
+        @Override
+        public boolean isReadOnly() {
+            return false;
+        }
     }
 
     @Test

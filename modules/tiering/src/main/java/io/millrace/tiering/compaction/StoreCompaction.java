@@ -82,9 +82,7 @@ public final class StoreCompaction {
 
     private static boolean isCompacted(Partition partition) {
         var tiers = partition.tiers();
-        return tiers.logConfig().compaction().isEnabled()
-                && tiers.isEnabled()
-                && !tiers.settings().isCopyDisabled();
+        return tiers.logConfig().compaction().isEnabled() && tiers.isCopying();
     }
 
     private static long activeSegmentOffset(Partition partition) {
@@ -220,6 +218,7 @@ public final class StoreCompaction {
         var current = before.objects();
         if (current == null) return Promise.completed(ManifestChange.interrupted());
         var listed = StoreResult.then(context.manifests().load(leadership.id(), current.manifest()), manifest -> {
+            change.addEpochs(manifest.epochs());
             manifest.pages().forEach(change::drop);
             return forEachObject(manifest.pagesFrom(passedEnd), () -> true, object -> {
                 if (object.offsets().first() < passedEnd) return Steps.done();

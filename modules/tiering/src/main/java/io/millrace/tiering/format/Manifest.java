@@ -1,6 +1,9 @@
 package io.millrace.tiering.format;
 
+import io.millrace.log.EpochEnd;
+import io.millrace.log.EpochHistory;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /// Lists the objects of a partition, without gap or overlap. Immutable, also in the store.
@@ -8,13 +11,31 @@ import java.util.function.ToLongFunction;
 /// The first and the last page are inline, because retention and uploads change them. The pages in between are
 /// written once, so a change costs the same however many objects there are.
 ///
-/// @param pages in order, at least one
-public record Manifest(List<Page> pages) {
+/// @param pages  in order, at least one
+/// @param epochs the latest leader epochs of the records, in order
+public record Manifest(List<Page> pages, List<EpochHistory.Entry> epochs) {
+
+    /// Earlier epochs are left out, so that they seem to end where the first listed epoch begins.
+    public static final int MAX_EPOCHS = 1_024;
 
     public Manifest {
         pages = List.copyOf(pages);
+        epochs = List.copyOf(epochs.subList(Math.max(0, epochs.size() - MAX_EPOCHS), epochs.size()));
         if (pages.isEmpty() || !(pages.getFirst() instanceof Page.Inline) || !(pages.getLast() instanceof Page.Inline))
             throw new IllegalArgumentException("a manifest must begin and end with an inline page");
+    }
+
+    /// A manifest whose leader epochs are unknown.
+    public Manifest(List<Page> pages) {
+        this(pages, List.of());
+    }
+
+    /// Where a leader epoch ends; empty unless a later epoch begins in these objects.
+    public Optional<EpochEnd> endOfEpoch(int epoch) {
+        var history = EpochHistory.of(epochs);
+        return epoch < history.latest()
+                ? Optional.of(history.endOffsetFor(epoch, lastObject().offsets().end()))
+                : Optional.empty();
     }
 
     /// @throws IllegalArgumentException if the pages have a gap or an overlap

@@ -1,5 +1,6 @@
 package io.millrace.tiering.format;
 
+import io.millrace.log.EpochHistory;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.ObjectRef;
@@ -12,10 +13,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Function;
 
-/// Encodes manifests and their stored pages. The layout of a version never changes.
+/// Encodes manifests and their stored pages. The layout of a version never changes. Version 2 of a manifest has
+/// the leader epochs after the pages.
 public final class ManifestCodec {
 
-    private static final VersionedMessage ENVELOPE = new VersionedMessage("a manifest in the object store", 1);
+    private static final VersionedMessage ENVELOPE = new VersionedMessage("a manifest in the object store", 2);
     private static final int MANIFEST = 1;
     private static final int PAGE = 2;
 
@@ -24,18 +26,23 @@ public final class ManifestCodec {
     public static byte[] encode(Manifest manifest) {
         var out = new FieldWriter();
         out.list(manifest.pages(), page -> write(page, out));
+        if (manifest.epochs().isEmpty()) return ENVELOPE.encode(MANIFEST, 1, out);
+        out.list(manifest.epochs(), entry -> {
+            out.number(entry.epoch());
+            out.number(entry.startOffset());
+        });
         return ENVELOPE.encode(MANIFEST, out);
     }
 
     public static byte[] encodePage(List<RemoteObject> objects) {
         var out = new FieldWriter();
         out.list(objects, object -> write(object, out));
-        return ENVELOPE.encode(PAGE, out);
+        return ENVELOPE.encode(PAGE, 1, out);
     }
 
     /// @param ref what the bytes must be
     public static StoreResult<Manifest> decode(ByteBuffer bytes, ObjectRef ref) {
-        return decode(bytes, ref, MANIFEST, in -> new Manifest(in.list(() -> page(in))));
+        return decode(bytes, ref, MANIFEST, in -> new Manifest(in.list(() -> page(in)), epochs(in)));
     }
 
     /// @param ref what the bytes must be
@@ -70,6 +77,10 @@ public final class ManifestCodec {
                 out.number(totals.purgeMs());
             }
         }
+    }
+
+    private static List<EpochHistory.Entry> epochs(FieldReader in) {
+        return in.isAtEnd() ? List.of() : in.list(() -> new EpochHistory.Entry(in.number(), in.longNumber()));
     }
 
     private static Page page(FieldReader in) {

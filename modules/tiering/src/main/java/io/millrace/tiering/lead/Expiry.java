@@ -69,6 +69,7 @@ final class Expiry {
     /// Commits nothing if the settings have changed meanwhile.
     Promise<StoreResult<Boolean>> run() {
         var listed = StoreResult.then(context.manifests().load(leadership.id(), summary.manifest()), manifest -> {
+            change.addEpochs(manifest.epochs());
             var pages = manifest.pages();
             return StoreResult.then(
                     Steps.forEach(pages, () -> !hasKeptObject, this::trim),

@@ -152,9 +152,9 @@ final class PartitionLeader {
     }
 
     private static boolean isAllDeleted(Partition partition, ManifestSummary summary) {
-        var settings = partition.tiers().settings();
+        var tiers = partition.tiers();
         return summary.offsets().end() <= partition.logStartOffset()
-                || (!settings.isEnabled() && settings.deletesOnDisable());
+                || (tiers.settings().deletesOnDisable() && tiers.isSwitchedOff());
     }
 
     /// Needs no store, so it also works if the store is gone for good. The next sweep finds the objects.

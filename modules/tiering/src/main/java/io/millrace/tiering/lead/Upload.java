@@ -70,7 +70,7 @@ final class Upload {
     }
 
     private Optional<Partition> copying() {
-        return leadership.partition().filter(UploadSchedule::isCopying);
+        return leadership.partition().filter(partition -> partition.tiers().isCopying());
     }
 
     /// Each replica has compacted its own log so far. If the next leader continued the first upload, its log might
@@ -90,6 +90,7 @@ final class Upload {
         return StoreResult.then(
                 context.manifests().load(leadership.id(), objects.manifest()),
                 manifest -> StoreResult.then(change.keep(manifest.pages()), _ -> {
+                    change.addEpochs(manifest.epochs());
                     var last = manifest.lastObject();
                     if (mayRewriteLast
                             && copying()
@@ -182,6 +183,7 @@ final class Upload {
     private Promise<StoreResult<Boolean>> commit(long compactedEnd) {
         var open = copying();
         if (open.isEmpty() || endOffset <= before.endOffset()) return Promise.completed(ManifestChange.interrupted());
+        change.addEpochs(open.get().offsetSearch().epochs().within(new OffsetRange(before.endOffset(), endOffset)));
         var compaction = new ManifestSummary.Compaction(compactedEnd, dirtyBytes, dirtySinceMs, ManifestSummary.NEVER);
         return change.commit(
                 before,

@@ -25,13 +25,9 @@ final class UploadSchedule {
                 partition.tiers().remote().endOffset(), partition.tiers().localStartOffset());
     }
 
-    static boolean isCopying(Partition partition) {
-        return partition.tiers().isEnabled() && !partition.tiers().settings().isCopyDisabled();
-    }
-
     /// @param needsSpace whether the disk is filling up
     boolean isDue(Partition partition, long nowNs, boolean needsSpace) {
-        if (!isCopying(partition)) return false;
+        if (!partition.tiers().isCopying()) return false;
         long offset = nextOffset(partition);
         if (offset >= partition.logEndOffset()) coveredNs = nowNs;
         if (offset >= partition.lastStableOffset()) return false;
@@ -74,7 +70,7 @@ final class UploadSchedule {
     /// For how long the oldest record that is not in the store has waited, beyond `remote.copy.lag.ms`.
     long lagMs(Partition partition, long nowNs) {
         long offset = nextOffset(partition);
-        if (!isCopying(partition) || offset >= partition.highWatermark()) return 0;
+        if (!partition.tiers().isCopying() || offset >= partition.highWatermark()) return 0;
         long waitedMs = waitedMs(partition.tiers().local().segmentAt(offset), nowNs);
         return Math.max(0, waitedMs - Math.max(0, partition.tiers().settings().copyLagMs()));
     }

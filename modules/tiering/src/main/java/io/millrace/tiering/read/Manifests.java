@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /// Loads manifests and their pages, and keeps the most recently used in memory. Belongs to one event loop.
 public final class Manifests {
 
-    /// How many pages, objects and chunks all loops together keep in their lists: about 10 MB.
-    private static final int MAX_ENTRIES = 64_000;
+    /// All loops together keep as many pages, objects and chunks as so many full pages have: about 10 MB.
+    private static final int MAX_FULL_PAGES = 8;
 
-    /// So many manifests and pages are kept whatever their size: a read needs some of them at the same time.
+    /// So many manifests and pages are kept whatever their size.
     private static final int MIN_KEPT = 8;
 
     private static final int MAX_DOWNLOADS = 16;
@@ -42,17 +42,19 @@ public final class Manifests {
     /// @param loopCount the number of event loops
     public Manifests(StoreAccess access, int loopCount) {
         this.access = access;
-        this.maxEntries = MAX_ENTRIES / loopCount;
+        var sizes = access.config().sizes();
+        this.maxEntries =
+                MAX_FULL_PAGES * sizes.pageObjects() * (1 + sizes.objectBytes() / sizes.chunkBytes()) / loopCount;
     }
 
     /// Null if it is not in memory.
-    public @Nullable Manifest find(ObjectRef ref) {
+    private @Nullable Manifest find(ObjectRef ref) {
         var found = kept.get(ref);
         return found == null ? null : found.manifest();
     }
 
     /// The objects of a page; null if they are not in memory.
-    public @Nullable List<RemoteObject> find(Page page) {
+    private @Nullable List<RemoteObject> find(Page page) {
         return switch (page) {
             case Page.Inline inline -> inline.objects();
             case Page.Stored stored -> {
@@ -106,7 +108,7 @@ public final class Manifests {
     /// Keeps a manifest, such as one that this node has just written.
     public void keep(ObjectRef ref, Manifest manifest) {
         forget(ref);
-        int count = manifest.pages().size();
+        int count = manifest.pages().size() + manifest.epochs().size();
         for (var page : manifest.pages()) {
             if (page instanceof Page.Inline inline)
                 for (var object : inline.objects()) count += 1 + object.chunks().size();

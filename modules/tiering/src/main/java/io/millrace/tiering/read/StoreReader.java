@@ -1,5 +1,7 @@
 package io.millrace.tiering.read;
 
+import io.millrace.log.EpochEnd;
+import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordBatch;
@@ -12,16 +14,17 @@ import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
-import io.millrace.tiering.format.Page;
 import io.millrace.wire.Request;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Serves reads of the records that only the object store has, for the partitions of one event loop. A read
-/// returns batches from the cache, or says what it has begun to download: the manifest, a page of it, or a chunk.
+/// returns batches from the cache, or says what it has begun to download: a part of the manifest, or a chunk.
 public final class StoreReader implements RemoteReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreReader.class);
@@ -31,11 +34,15 @@ public final class StoreReader implements RemoteReader {
 
     private static final long SEARCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
+    /// Short, because the same request may have partitions that are read from the disk.
+    private static final long EPOCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+
     /// While so many searches have timed out and still wait for the store, new searches fail at once.
     private static final int MAX_ABANDONED_SEARCHES = 64;
 
     private final StoreAccess access;
     private final Manifests manifests;
+    private final Excerpts excerpts;
     private final Downloads downloads;
     private final ChunkCache cache;
     private final PendingLoads pending;
@@ -45,6 +52,7 @@ public final class StoreReader implements RemoteReader {
     public StoreReader(StoreAccess access, Manifests manifests, Downloads downloads, int loopCount) {
         this.access = access;
         this.manifests = manifests;
+        this.excerpts = new Excerpts(access, manifests);
         this.downloads = downloads;
         this.cache = new ChunkCache(access, access.config().limits().cacheBytes() / loopCount);
         this.pending = new PendingLoads(access);
@@ -55,24 +63,18 @@ public final class StoreReader implements RemoteReader {
         var summary = partition.tiers().remote().objects();
         long offset = request.offsets().first();
         if (summary == null || offset >= summary.offsets().end()) return new Result.End();
-        var ref = summary.manifest();
-        var manifest = manifests.find(ref);
-        if (manifest == null)
-            return missing(
-                    pending.await(partition, ref, () -> Optional.of(manifests.load(partition.id(), ref))), request);
-        for (var page : manifest.pagesFrom(offset)) {
-            var objects = manifests.find(page);
-            if (objects == null) return missing(awaitPage(partition, page), request);
-            for (var object : Manifest.objectsFrom(objects, offset)) {
-                if (object.isLost()) return new Result.Lost();
-                for (var location : object.locations())
-                    if (location.chunk().endOffset() > offset) return read(partition, manifest, location, request);
-            }
+        var position = new Excerpts.Position(summary.manifest(), offset);
+        var excerpt = excerpts.find(position);
+        if (excerpt == null) {
+            var loaded = awaitExcerpt(partition, position);
+            excerpt = excerpts.find(position);
+            if (excerpt == null) return missing(loaded, request);
         }
-        return new Result.End();
+        if (excerpt.chunks().isEmpty()) return excerpt.isLost() ? new Result.Lost() : new Result.End();
+        return read(partition, summary.manifest(), excerpt.chunks().getFirst(), request);
     }
 
-    private Result read(Partition partition, Manifest manifest, ChunkLocation location, Request request) {
+    private Result read(Partition partition, ObjectRef manifest, ChunkLocation location, Request request) {
         if (request.maxBytes() < RecordBatch.HEADER_BYTES && !request.atLeastOneBatch())
             return new Result.Batches(null);
         if (!cache.contains(location)) return missing(awaitChunk(partition, location, false), request);
@@ -93,30 +95,26 @@ public final class StoreReader implements RemoteReader {
         return new Result.Missing(new ReadResult.Download(outcome, request.maxBytes()));
     }
 
-    private void readAhead(Partition partition, Manifest manifest, long offset) {
+    private void readAhead(Partition partition, ObjectRef manifest, long offset) {
         if (!partition.takesRecords()) return;
-        long localStart = partition.tiers().localStartOffset();
-        int count = 0;
-        for (var page : manifest.pagesFrom(offset)) {
-            var objects = manifests.find(page);
-            if (objects == null) {
-                if (!pending.contains(page)) awaitPage(partition, page);
-                return;
-            }
-            for (var object : Manifest.objectsFrom(objects, offset)) {
-                for (var location : object.locations()) {
-                    if (location.chunk().endOffset() <= offset) continue;
-                    if (location.firstOffset() >= localStart || count++ == READ_AHEAD_CHUNKS) return;
-                    if (cache.contains(location) || pending.contains(location)) continue;
-                    if (!downloads.hasRoomFor(location)) return;
-                    awaitChunk(partition, location, true);
-                }
-            }
+        long next = offset;
+        for (int count = 0;
+                count < READ_AHEAD_CHUNKS && next < partition.tiers().localStartOffset();
+                count++) {
+            var position = new Excerpts.Position(manifest, next);
+            if (excerpts.find(position) == null && !pending.contains(position)) awaitExcerpt(partition, position);
+            var excerpt = excerpts.find(position);
+            if (excerpt == null || excerpt.chunks().isEmpty()) return;
+            var location = excerpt.chunks().getFirst();
+            next = location.chunk().endOffset();
+            if (cache.contains(location) || pending.contains(location)) continue;
+            if (!downloads.hasRoomFor(location)) return;
+            awaitChunk(partition, location, true);
         }
     }
 
-    private Promise<LoadOutcome> awaitPage(Partition partition, Page page) {
-        return pending.await(partition, page, () -> Optional.of(manifests.load(partition.id(), page)));
+    private Promise<LoadOutcome> awaitExcerpt(Partition partition, Excerpts.Position position) {
+        return pending.await(partition, position, () -> Optional.of(excerpts.load(partition.id(), position)));
     }
 
     private Promise<LoadOutcome> awaitChunk(Partition partition, ChunkLocation location, boolean isReadAhead) {
@@ -144,7 +142,6 @@ public final class StoreReader implements RemoteReader {
     public Promise<TimeResult> findByTime(Partition partition, long timestampMs, OffsetRange offsets) {
         var summary = partition.tiers().remote().objects();
         if (summary == null) return Promise.completed(TimeResult.NONE);
-        if (abandonedSearches >= MAX_ABANDONED_SEARCHES) return Promise.completed(TimeResult.UNAVAILABLE);
         var search = new RemoteTimeSearch(
                 partition.id(),
                 timestampMs,
@@ -152,12 +149,32 @@ public final class StoreReader implements RemoteReader {
                 manifests,
                 downloads,
                 access.context().codecs().reader());
-        var result = new Promise<TimeResult>();
-        var timeout = access.loop().schedule(SEARCH_TIMEOUT_NS, () -> {
+        return search(SEARCH_TIMEOUT_NS, TimeResult.UNAVAILABLE, isWanted -> search.run(summary.manifest(), isWanted));
+    }
+
+    @Override
+    public Promise<Optional<EpochEnd>> findEndOfEpoch(Partition partition, int epoch) {
+        var summary = partition.tiers().remote().objects();
+        if (summary == null || epoch >= summary.lastEpoch()) return Promise.completed(Optional.empty());
+        return search(
+                EPOCH_TIMEOUT_NS,
+                Optional.empty(),
+                _ -> manifests
+                        .load(partition.id(), summary.manifest())
+                        .map(result -> result instanceof StoreResult.Success<Manifest>(var manifest)
+                                ? manifest.endOfEpoch(epoch)
+                                : Optional.empty()));
+    }
+
+    /// @param search gets a test of whether its result is still wanted
+    private <T> Promise<T> search(long timeoutNs, T unavailable, Function<BooleanSupplier, Promise<T>> search) {
+        if (abandonedSearches >= MAX_ABANDONED_SEARCHES) return Promise.completed(unavailable);
+        var result = new Promise<T>();
+        var timeout = access.loop().schedule(timeoutNs, () -> {
             abandonedSearches++;
-            result.complete(TimeResult.UNAVAILABLE);
+            result.complete(unavailable);
         });
-        search.run(summary.manifest(), () -> !result.isDone()).thenAccept(found -> {
+        search.apply(() -> !result.isDone()).thenAccept(found -> {
             timeout.cancel();
             if (result.isDone()) abandonedSearches--;
             else result.complete(found);
@@ -165,9 +182,15 @@ public final class StoreReader implements RemoteReader {
         return result;
     }
 
+    @Override
+    public boolean isReadOnly() {
+        return access.config().isReadOnly();
+    }
+
     /// Frees what has not been used for a while. Call it every second or so.
     public void expire() {
         cache.expire();
+        excerpts.expire();
         pending.expire();
     }
 

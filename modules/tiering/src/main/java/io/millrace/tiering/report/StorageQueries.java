@@ -111,9 +111,7 @@ public final class StorageQueries {
         var tiers = partition.tiers();
         var objects = tiers.remote().objects();
         long start = partition.logStartOffset();
-        var tiering = tiers.isEnabled() && !tiers.settings().isCopyDisabled()
-                ? Tiering.ON
-                : tiers.isTiered() ? Tiering.PAUSED : Tiering.OFF;
+        var tiering = tiers.isCopying() ? Tiering.ON : tiers.isTiered() ? Tiering.PAUSED : Tiering.OFF;
         return new PartitionStorage(
                 partition.topic(),
                 partition.id().index(),

@@ -1,5 +1,6 @@
 package io.millrace.tiering.write;
 
+import io.millrace.log.EpochHistory;
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
@@ -40,17 +41,23 @@ public final class ManifestChange {
     /// @param lastEpoch   see [ManifestSummary#lastEpoch]
     public record Outcome(long startOffset, int lastEpoch, ManifestSummary.Compaction compaction) {}
 
+    /// A change with more objects waits for a store that is down, because the next change would store them again.
+    private static final int MAX_ABANDONED_OBJECTS = 5;
+
     private final WriteContext context;
+    private final Leadership leadership;
     private final PartitionId partition;
     private final ObjectIds ids;
     private final List<Page> pages = new ArrayList<>();
     private final List<RemoteObject> lastPage = new ArrayList<>();
     private final List<String> written = new ArrayList<>();
     private final List<String> dropped = new ArrayList<>();
+    private final EpochHistory epochs = new EpochHistory();
     private boolean isCommitSent;
 
     public ManifestChange(WriteContext context, Leadership leadership) {
         this.context = context;
+        this.leadership = leadership;
         this.partition = leadership.id();
         this.ids = leadership.ids();
     }
@@ -73,7 +80,20 @@ public final class ManifestChange {
     private Promise<StoreResult<Boolean>> write(ObjectId id, ObjectKeys.Kind kind, ObjectBody body) {
         var key = ObjectKeys.of(partition, id, kind);
         written.add(key);
-        return context.writer().write(key, body);
+        return context.writer().write(key, body, this::isWorthWaiting);
+    }
+
+    private boolean isWorthWaiting() {
+        return written.size() > MAX_ABANDONED_OBJECTS
+                && leadership
+                        .partition()
+                        .filter(open -> open.tiers().isCopying())
+                        .isPresent();
+    }
+
+    /// Adds the next leader epochs to the manifest.
+    public void addEpochs(List<EpochHistory.Entry> entries) {
+        epochs.addAll(EpochHistory.of(entries));
     }
 
     /// Adds the next object to the manifest.
@@ -134,8 +154,8 @@ public final class ManifestChange {
         if (pages.isEmpty() && lastPage.isEmpty()) return send(before, outcome, null, leader);
         var all = new ArrayList<>(pages);
         if (!lastPage.isEmpty()) all.add(Page.Inline.of(lastPage));
-        var manifest = new Manifest(all);
-        var totals = manifest.totals();
+        var totals = new Manifest(all).totals();
+        var manifest = new Manifest(all, epochs.within(totals.offsets()));
         var first = manifest.firstObject();
         var oldest = new ManifestSummary.Oldest(
                 first.offsets().end(), first.recordBytes(), first.times().lastAppendMs());

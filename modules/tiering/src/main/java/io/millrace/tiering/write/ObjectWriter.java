@@ -7,12 +7,16 @@ import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.StoreAccess;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 
 /// Stores objects for one event loop, within the node's byte rate. An object counts as stored only when its last
 /// bytes have been read back, so a store that acknowledges what it has not kept costs no record.
 public final class ObjectWriter {
 
     private static final int MAX_ATTEMPTS = 3;
+    /// About a quarter of an hour.
+    private static final int MAX_ATTEMPTS_DURING_OUTAGE = 120;
+
     private static final int READ_BACK_BYTES = 64;
 
     private final StoreAccess access;
@@ -26,27 +30,32 @@ public final class ObjectWriter {
 
     /// Repeats a request that has failed a few times, with the same key and bytes.
     ///
-    /// @param body not empty; it must stay readable until the promise completes
-    public Promise<StoreResult<Boolean>> write(String key, ObjectBody body) {
+    /// @param body           not empty; it must stay readable until the promise completes
+    /// @param isWorthWaiting whether to go on trying while the store is unavailable
+    public Promise<StoreResult<Boolean>> write(String key, ObjectBody body, BooleanSupplier isWorthWaiting) {
         return access.after(rate.delayNs(
                         access.nowNs(),
                         body.sizeBytes(),
                         access.config().limits().uploadBytesPerSecond()))
-                .flatMap(_ -> attempt(key, body, 1));
+                .flatMap(_ -> attempt(key, body, isWorthWaiting, 1));
     }
 
-    private Promise<StoreResult<Boolean>> attempt(String key, ObjectBody body, int number) {
+    private Promise<StoreResult<Boolean>> attempt(
+            String key, ObjectBody body, BooleanSupplier isWorthWaiting, int number) {
         if (!access.check().mayWrite())
             return Promise.completed(StoreResult.failed(
                     StoreFailure.Kind.REFUSED, access.check().status().problem()));
         return StoreResult.then(access.store().put(key, body, access.loop()), _ -> readBack(key, body))
-                .flatMap(result -> {
-                    boolean mayPass = result instanceof StoreResult.Failed<Boolean>(var failure)
-                            && failure.kind() != StoreFailure.Kind.REFUSED;
-                    return mayPass && number < MAX_ATTEMPTS
-                            ? access.after(access.backoffNs(number)).flatMap(_ -> attempt(key, body, number + 1))
-                            : Promise.completed(result);
-                });
+                .flatMap(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
+                                && number < maxAttempts(failure, isWorthWaiting)
+                        ? access.after(access.backoffNs(number))
+                                .flatMap(_ -> attempt(key, body, isWorthWaiting, number + 1))
+                        : Promise.completed(result));
+    }
+
+    private static int maxAttempts(StoreFailure failure, BooleanSupplier isWorthWaiting) {
+        if (failure.kind() == StoreFailure.Kind.REFUSED) return 1;
+        return !failure.isOfObject() && isWorthWaiting.getAsBoolean() ? MAX_ATTEMPTS_DURING_OUTAGE : MAX_ATTEMPTS;
     }
 
     private Promise<StoreResult<Boolean>> readBack(String key, ObjectBody body) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.millrace.log.EpochHistory;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.OffsetRange;
@@ -51,6 +52,17 @@ class ManifestCodecTest {
         assertEquals(PAGE_BYTES, HexFormat.of().formatHex(ManifestCodec.encodePage(MIDDLE)));
         assertEquals(StoreResult.of(MANIFEST), ManifestCodec.decode(ByteBuffer.wrap(manifest), ref(manifest)));
         assertEquals(StoreResult.of(MIDDLE), ManifestCodec.decodePage(ByteBuffer.wrap(page), ref(page)));
+    }
+
+    @Test
+    void theBytesOfLeaderEpochsNeverChange() {
+        var manifest =
+                new Manifest(MANIFEST.pages(), List.of(new EpochHistory.Entry(1, 0), new EpochHistory.Entry(4, 12)));
+        var bytes = ManifestCodec.encode(manifest);
+        assertEquals(
+                "010232" + MANIFEST_BYTES.substring(6) + "0202000818",
+                HexFormat.of().formatHex(bytes));
+        assertEquals(StoreResult.of(manifest), ManifestCodec.decode(ByteBuffer.wrap(bytes), ref(bytes)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.millrace.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.log.EpochEnd;
 import io.millrace.model.Promise;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.workload.SimKafkaClient;
@@ -23,6 +24,10 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -36,6 +41,7 @@ final class TieredClient {
     private static final int FETCH = 18;
     private static final int LIST_OFFSETS = 10;
     private static final int DELETE_RECORDS = 2;
+    private static final int OFFSET_FOR_LEADER_EPOCH = 4;
     private static final int TIMEOUT_MS = 30_000;
     private static final int MAX_FETCHES = 500;
 
@@ -112,6 +118,17 @@ final class TieredClient {
                 .setTopics(List.of(requested));
         return this.<ListOffsetsResponseData>send(topic, request, LIST_OFFSETS)
                 .map(response -> response.topics().getFirst().partitions().getFirst());
+    }
+
+    EpochEnd endOfEpoch(String topic, int epoch) {
+        var request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
+        request.topics()
+                .add(new OffsetForLeaderTopic()
+                        .setTopic(topic)
+                        .setPartitions(List.of(new OffsetForLeaderPartition().setLeaderEpoch(epoch))));
+        var response = await(this.<OffsetForLeaderEpochResponseData>send(topic, request, OFFSET_FOR_LEADER_EPOCH));
+        var end = response.topics().find(topic).partitions().getFirst();
+        return new EpochEnd(end.leaderEpoch(), end.endOffset());
     }
 
     void deleteRecords(String topic, long before) {

@@ -7,15 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.log.EpochEnd;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.TransactionMarker;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.store.StoreRequest;
+import io.millrace.tiering.access.ObjectKeys;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -78,6 +81,51 @@ class TieredReadTest {
         assertEquals(Set.of(), waiting.keySet());
         var downloads = cluster.requests.stream().filter(DOWNLOADS).count();
         assertTrue(downloads <= 2 * 40, downloads + " downloads of 40 chunks");
+    }
+
+    @Test
+    void readersOfMorePartitionsThanHaveRoomForTheirManifestsMakeProgress() {
+        var topics = IntStream.range(0, 12).mapToObj(i -> "topic-" + i).toArray(String[]::new);
+        for (var topic : topics) cluster.createTopic(topic);
+        for (var topic : topics) cluster.write(topic, 70);
+        cluster.settle();
+        cluster.fail(request -> request.key().startsWith(ObjectKeys.TOPICS), StoreFault.SLOW);
+
+        var waiting = new TreeSet<>(List.of(topics));
+        for (int round = 0; round < 20 && !waiting.isEmpty(); round++) {
+            var fetched =
+                    cluster.client.await(cluster.client.startFetch(topics[0], cluster.client.request(35, topics)));
+            for (int i = 0; i < topics.length; i++)
+                if (FetchResponse.recordsSize(fetched.get(i)) > 0) waiting.remove(topics[i]);
+            cluster.runFor(500);
+        }
+        assertEquals(Set.of(), waiting);
+    }
+
+    @Test
+    void theEndOfALeaderEpochIsKnownWhenOnlyTheStoreHasItsRecords() {
+        cluster.createColdTopic(TOPIC, 20);
+        int first = cluster.nodes.partition(TOPIC).leaderEpoch();
+        cluster.nodes.node(2).host().kill();
+        cluster.awaitLeader(TOPIC, 3);
+        cluster.nodes.node(2).start();
+        cluster.settle();
+        cluster.write(TOPIC, 10);
+        cluster.awaitCold(TOPIC);
+        cluster.runFor(500);
+        cluster.write(TOPIC, 10);
+        cluster.awaitCold(TOPIC);
+        cluster.client.deleteRecords(TOPIC, 15);
+        cluster.runFor(2_000);
+        assertEquals(new EpochEnd(first, 20), cluster.client.endOfEpoch(TOPIC, first));
+
+        cluster.fail(_ -> true, StoreFault.DROPPED);
+        cluster.nodes.node(3).host().kill();
+        cluster.awaitLeader(TOPIC, 2);
+        assertTrue(cluster.client.endOfEpoch(TOPIC, first).endOffset() >= 30, "only the disk is known now");
+        cluster.heal();
+        cluster.runFor(10_000);
+        assertEquals(new EpochEnd(first, 20), cluster.client.endOfEpoch(TOPIC, first));
     }
 
     @Test

@@ -312,6 +312,21 @@ class TieredUploadTest {
     }
 
     @Test
+    void theFirstUploadOfACompactedLogContinuesAfterAnOutage() {
+        cluster.createTopic(
+                TOPIC, "cleanup.policy=compact", "min.compaction.lag.ms=600000", "remote.log.copy.disable=true");
+        cluster.write(TOPIC, 100);
+        cluster.set(TOPIC, "remote.log.copy.disable", "false");
+        cluster.await("some objects are stored", () -> cluster.objects().size() >= 7);
+        var stored = cluster.objects();
+        cluster.fail(_ -> true, StoreFault.THROTTLED);
+        cluster.runFor(10_000);
+        assertNull(cluster.remote(TOPIC).objects());
+        assertRecovers(0, 100);
+        assertTrue(cluster.objects().containsAll(stored));
+    }
+
+    @Test
     void aMovedReplicaCopiesOnlyTheTail() {
         cluster.createTopic(TOPIC, "local.retention.ms=-1", "retention.ms=-1");
         cluster.write(TOPIC, 20);
