@@ -147,6 +147,8 @@ final class DevCluster implements AutoCloseable {
             var printed = invite.awaitSuccess().lines().getFirst().split(" ", -1);
             var command = new ArrayList<>(List.of(printed));
             command.set(0, Millrace.launcher().toString()); // the printed path may be relative to another directory
+            // the clusters of other scenarios are offered the same HTTP port
+            command.set(command.indexOf("--http") + 1, "127.0.0.1:" + Ports.free());
             int id = processes.size() + joinedAddresses.size() + 1;
             var node = ChildProcess.start("node " + id, home, command, new Millrace().environment());
             restarted.put(id, node);

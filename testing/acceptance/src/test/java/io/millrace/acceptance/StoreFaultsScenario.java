@@ -56,6 +56,7 @@ class StoreFaultsScenario {
     /// Produces faster than the node uploads, and kills as soon as more is in the store.
     private static void killDuringUploads(TieredTopic topic, Runnable kill) {
         long before = topic.offset(OffsetSpec.latestTiered());
+        topic.produce(1); // all earlier records may be in the store already
         Await.until("an upload", () -> topic.offset(OffsetSpec.latestTiered()) > before);
         topic.set(Map.of("remote.log.copy.disable", "true"));
         long uploaded = topic.produce(20 * SEGMENT_RECORDS).offset(OffsetSpec.latestTiered());
