@@ -36,7 +36,11 @@ public final class TierableLog {
         // the export reads what the page cache may have lost, so what it has must be verified again
         segment.unevictedBytes().clear();
         return new BatchExport(
-                segment, segments.view(segment, tail.unwrittenBytes()), new OffsetRange(offset, end), aborted);
+                segment,
+                segments.view(segment, tail.unwrittenBytes()),
+                new OffsetRange(offset, end),
+                aborted,
+                components.partitionDir().logDir());
     }
 
     /// Whether the files that an export has read are still those of the log.

@@ -1,11 +1,20 @@
 package io.millrace.logdir;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.disk.ForwardingDisk;
+import io.millrace.disk.LocalDisk;
+import io.millrace.disk.TestClock;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(30)
 final class CommitPriorityTest {
@@ -55,6 +64,29 @@ final class CommitPriorityTest {
         assertFalse(priority.isIdle(laterNs));
         priority.onCommitEnd();
         assertTrue(priority.isIdle(laterNs));
+    }
+
+    @Test
+    void aBackgroundReadWaitsOnlyIfItGoesToTheDisk(@TempDir Path directory) throws Exception {
+        var clock = new TestClock();
+        var path = Files.write(directory.resolve("segment"), new byte[2]);
+        var slow = new ForwardingDisk.ForwardingFile(new LocalDisk().openToRead(path)) {
+            @Override
+            public boolean isInPageCache(long positionBytes, long lengthBytes) {
+                clock.advance(1);
+                return positionBytes == 0;
+            }
+        };
+        try (var file = new BackgroundFile(slow, priority, clock)) {
+            priority.onCommitStart(clock.monotonicNs());
+            assertEquals(1, file.read(ByteBuffer.allocate(1), 0));
+
+            var read = new FutureTask<>(() -> file.read(ByteBuffer.allocate(1), 1));
+            awaitBlocked(Thread.ofPlatform().start(read));
+            assertFalse(read.isDone());
+            priority.onCommitEnd();
+            assertEquals(1, read.get());
+        }
     }
 
     private static void awaitBlocked(Thread thread) {

@@ -7,6 +7,8 @@ import io.millrace.log.segment.BatchCursor;
 import io.millrace.log.segment.ResumableBatchCursor.CorruptBatchException;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentView;
+import io.millrace.logdir.BackgroundFile;
+import io.millrace.logdir.LogDirContext;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.RecordBatch;
@@ -24,17 +26,24 @@ public final class BatchExport implements AutoCloseable {
     private final SegmentView view;
     private final OffsetRange offsets;
     private final AbortedTransactionLookup aborted;
+    private final LogDirContext logDir;
     private @Nullable PinnedFile file;
     private long firstPositionBytes;
     private long positionBytes;
     private long nextOffset;
 
     /// @param offsets ends at the end of a batch
-    public BatchExport(Segment segment, SegmentView view, OffsetRange offsets, AbortedTransactionLookup aborted) {
+    public BatchExport(
+            Segment segment,
+            SegmentView view,
+            OffsetRange offsets,
+            AbortedTransactionLookup aborted,
+            LogDirContext logDir) {
         this.segment = segment;
         this.view = view;
         this.offsets = offsets;
         this.aborted = aborted;
+        this.logDir = logDir;
         this.nextOffset = offsets.first();
     }
 
@@ -64,7 +73,7 @@ public final class BatchExport implements AutoCloseable {
 
     private DiskFile open() throws IOException {
         if (file != null) return file.file();
-        var opened = view.open();
+        var opened = new BackgroundFile(view.open(), logDir.commitPriority(), logDir.clock());
         file = new PinnedFile(opened);
         var cursor = view.cursorAtOrBefore(opened, offsets.first());
         positionBytes = cursor.positionBytes();
