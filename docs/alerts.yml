@@ -315,4 +315,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the newest backup in the object store is {{ $value | humanizeDuration }} old"
-          action: "The log of the node with the lowest id has the reason. No object is deleted meanwhile."
+          action: "The logs of the nodes have the reason. No object is deleted meanwhile."

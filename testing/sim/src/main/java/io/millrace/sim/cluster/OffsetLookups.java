@@ -143,7 +143,7 @@ final class OffsetLookups {
                 });
     }
 
-    /// A leader knows only the epochs in its local log. It lets an earlier epoch end where that log starts.
+    /// If the store does not respond, a leader lets an epoch before its local log end where that log starts.
     ///
     /// @param committedEnd when the request was sent
     private static void checkEpoch(
