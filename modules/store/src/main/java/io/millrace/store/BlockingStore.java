@@ -12,7 +12,7 @@ public interface BlockingStore extends AutoCloseable {
     StoreResult<Boolean> put(String key, ObjectBody body, RequestProgress progress) throws IOException;
 
     /// See [ObjectStore#get].
-    StoreResult<ByteBuffer> get(String key, long positionBytes, int lengthBytes, RequestProgress progress)
+    StoreResult<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, RequestProgress progress)
             throws IOException;
 
     /// See [ObjectStore#getAll].

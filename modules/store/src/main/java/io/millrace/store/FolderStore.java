@@ -126,13 +126,14 @@ final class FolderStore implements BlockingStore {
     }
 
     @Override
-    public StoreResult<ByteBuffer> get(String key, long positionBytes, int lengthBytes, RequestProgress progress)
+    public StoreResult<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, RequestProgress progress)
             throws IOException {
+        int lengthBytes = target.capacity();
         return ifMounted(() -> {
             try (var channel = FileChannel.open(fileOf(key))) {
                 if (positionBytes + lengthBytes > channel.size())
                     return StoreResult.endsBefore(key, positionBytes + lengthBytes);
-                return read(channel, positionBytes, lengthBytes, progress);
+                return read(channel, positionBytes, target, progress);
             } catch (NoSuchFileException _) {
                 return ifMounted(() -> StoreResult.notFound(key));
             }
@@ -146,7 +147,7 @@ final class FolderStore implements BlockingStore {
                 long sizeBytes = channel.size();
                 return sizeBytes > maxBytes
                         ? StoreResult.largerThan(key, maxBytes)
-                        : read(channel, 0, (int) sizeBytes, progress);
+                        : read(channel, 0, ByteBuffer.allocate((int) sizeBytes), progress);
             } catch (NoSuchFileException _) {
                 return ifMounted(() -> StoreResult.notFound(key));
             }
@@ -154,8 +155,8 @@ final class FolderStore implements BlockingStore {
     }
 
     private static StoreResult<ByteBuffer> read(
-            FileChannel file, long positionBytes, int lengthBytes, RequestProgress progress) throws IOException {
-        var bytes = ByteBuffer.allocate(lengthBytes);
+            FileChannel file, long positionBytes, ByteBuffer bytes, RequestProgress progress) throws IOException {
+        int lengthBytes = bytes.capacity();
         while (bytes.position() < lengthBytes) {
             bytes.limit(bytes.position() + Math.min(BodyStream.BUFFER_BYTES, lengthBytes - bytes.position()));
             if (file.read(bytes, positionBytes + bytes.position()) < 0) throw new EOFException("the file has shrunk");

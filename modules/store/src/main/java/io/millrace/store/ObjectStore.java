@@ -21,7 +21,15 @@ public interface ObjectStore extends AutoCloseable {
 
     /// Reads exactly `lengthBytes`, at least 1, into a buffer on the heap. If the object ends before, the failure
     /// is [StoreFailure.Kind#INVALID].
-    Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop);
+    default Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop) {
+        return get(key, positionBytes, ByteBuffer.allocate(lengthBytes), loop);
+    }
+
+    /// The same, for as many bytes as `target` has capacity. After a failure the store may still write to `target`,
+    /// so it must not be used again.
+    ///
+    /// @param target on the heap, and cleared
+    Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, ByteBuffer target, Executor loop);
 
     /// Reads a whole object. If it is larger than `maxBytes`, the failure is [StoreFailure.Kind#INVALID].
     Promise<StoreResult<ByteBuffer>> getAll(String key, int maxBytes, Executor loop);

@@ -89,8 +89,8 @@ final class ThreadedStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop) {
-        return start(reads, (store, progress) -> store.get(key, positionBytes, lengthBytes, progress), loop);
+    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
+        return start(reads, (store, progress) -> store.get(key, positionBytes, target, progress), loop);
     }
 
     @Override

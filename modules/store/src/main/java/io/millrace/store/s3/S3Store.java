@@ -61,8 +61,9 @@ public final class S3Store implements BlockingStore {
     }
 
     @Override
-    public StoreResult<ByteBuffer> get(String key, long positionBytes, int lengthBytes, RequestProgress progress)
+    public StoreResult<ByteBuffer> get(String key, long positionBytes, ByteBuffer target, RequestProgress progress)
             throws IOException {
+        int lengthBytes = target.capacity();
         long endBytes = positionBytes + lengthBytes;
         var request = getRequest(key)
                 .range("bytes=" + positionBytes + "-" + (endBytes - 1))
@@ -77,7 +78,7 @@ public final class S3Store implements BlockingStore {
                             StoreResult.failed(
                                     StoreFailure.Kind.INVALID, "the store has sent another range of " + key));
                 if (length < lengthBytes) return discard(body, StoreResult.endsBefore(key, endBytes));
-                return read(body, lengthBytes, progress);
+                return read(body, target, progress);
             } catch (AwsServiceException e) {
                 if (e.statusCode() == RANGE_NOT_SATISFIABLE) return StoreResult.endsBefore(key, endBytes);
                 throw e;
@@ -90,7 +91,8 @@ public final class S3Store implements BlockingStore {
         return send(S3Failures.Action.GET, key, progress, client -> {
             try (var body = client.getObject(getRequest(key).build())) {
                 Long length = body.response().contentLength();
-                if (length != null && length <= maxBytes) return read(body, length.intValue(), progress);
+                if (length != null && length <= maxBytes)
+                    return read(body, ByteBuffer.allocate(length.intValue()), progress);
                 if (length == null) { // a proxy sends it in chunks
                     var bytes = body.readNBytes(maxBytes);
                     if (body.read() < 0) return StoreResult.of(ByteBuffer.wrap(bytes));
@@ -110,16 +112,16 @@ public final class S3Store implements BlockingStore {
         return failure;
     }
 
-    private static StoreResult<ByteBuffer> read(InputStream body, int lengthBytes, RequestProgress progress)
+    private static StoreResult<ByteBuffer> read(InputStream body, ByteBuffer target, RequestProgress progress)
             throws IOException {
-        var bytes = new byte[lengthBytes];
+        int lengthBytes = target.capacity();
         for (int position = 0; position < lengthBytes; ) {
             progress.advance();
-            int count = body.read(bytes, position, lengthBytes - position);
+            int count = body.read(target.array(), target.arrayOffset() + position, lengthBytes - position);
             if (count < 0) throw new EOFException("the response has ended early");
             position += count;
         }
-        return StoreResult.of(ByteBuffer.wrap(bytes));
+        return StoreResult.of(target);
     }
 
     @Override

@@ -76,8 +76,8 @@ public final class MeteredStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop) {
-        return count(gets, store.get(key, positionBytes, lengthBytes, loop), this::onDownloaded);
+    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
+        return count(gets, store.get(key, positionBytes, target, loop), this::onDownloaded);
     }
 
     @Override

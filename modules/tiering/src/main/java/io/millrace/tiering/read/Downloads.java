@@ -24,7 +24,7 @@ public final class Downloads {
     /// A small chunk counts as this part of a full chunk, which limits the number of requests.
     private static final int SMALLEST_PART = 4;
 
-    /// Uses a chunk on a file thread. The chunk's memory counts as free afterwards.
+    /// Uses a chunk on a file thread. The chunk's memory is reused afterwards.
     @FunctionalInterface
     public interface Use<T> {
         T apply(ChunkContent content) throws IOException, MalformedRecords;
@@ -33,12 +33,14 @@ public final class Downloads {
     private final StoreAccess access;
     private final ByteRateLimiter rate;
     private final Permits memory;
+    private final ChunkBuffers buffers;
 
     /// @param rate      shared by all loops
     /// @param loopCount the number of event loops
     public Downloads(StoreAccess access, ByteRateLimiter rate, int loopCount) {
         this.access = access;
         this.rate = rate;
+        this.buffers = new ChunkBuffers(access.config().sizes().chunkBytes());
         this.memory =
                 new Permits((long) access.config().sizes().chunkBytes() * Math.max(MIN_CHUNKS, MAX_CHUNKS / loopCount));
     }
@@ -47,11 +49,16 @@ public final class Downloads {
         var key = ObjectKeys.of(partition, location.object(), ObjectKeys.Kind.LOG);
         int sizeBytes = location.chunk().sizeBytes();
         return memory.run(weight(location), () -> {
+            var buffer = buffers.acquire(sizeBytes);
             var bytes = access.after(rate.delayNs(
                             access.nowNs(), sizeBytes, access.config().limits().downloadBytesPerSecond()))
-                    .flatMap(_ -> access.store().get(key, location.positionBytes(), sizeBytes, access.loop()));
-            return StoreResult.then(
-                    bytes, downloaded -> access.<T>onFileThread(() -> verifyAndUse(downloaded, location, use)));
+                    .flatMap(_ -> access.store()
+                            .get(key, location.positionBytes(), buffer.slice(0, sizeBytes), access.loop()));
+            return StoreResult.then(bytes, downloaded -> {
+                var used = access.<T>onFileThread(() -> verifyAndUse(downloaded, location, use));
+                used.thenAccept(_ -> buffers.release(buffer));
+                return used;
+            });
         });
     }
 
@@ -68,6 +75,11 @@ public final class Downloads {
                     "the records before offset %d cannot be decoded: %s"
                             .formatted(location.chunk().endOffset(), e.getMessage()));
         }
+    }
+
+    /// Frees memory that is not in use. Call it every second or so.
+    void expire() {
+        buffers.expire();
     }
 
     /// Whether the download of a chunk would start at once.

@@ -14,7 +14,6 @@ import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
-import io.millrace.wire.Request;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -191,6 +190,7 @@ public final class StoreReader implements RemoteReader {
     public void expire() {
         cache.expire();
         excerpts.expire();
+        downloads.expire();
         pending.expire();
     }
 

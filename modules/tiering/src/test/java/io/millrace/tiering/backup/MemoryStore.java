@@ -36,9 +36,9 @@ final class MemoryStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop) {
+    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
         return getAll(key, Integer.MAX_VALUE, loop)
-                .map(result -> result.map(bytes -> bytes.slice((int) positionBytes, lengthBytes)));
+                .map(result -> result.map(bytes -> target.put(0, bytes, (int) positionBytes, target.capacity())));
     }
 
     @Override

@@ -123,7 +123,8 @@ public final class SimObjectStore implements ObjectStore {
     }
 
     @Override
-    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, int lengthBytes, Executor loop) {
+    public Promise<StoreResult<ByteBuffer>> get(String key, long positionBytes, ByteBuffer target, Executor loop) {
+        int lengthBytes = target.capacity();
         if (lengthBytes < 1 || positionBytes < 0)
             throw new IllegalArgumentException("%d bytes at %d of %s".formatted(lengthBytes, positionBytes, key));
         var range = new Range(key, lengthBytes);
@@ -136,7 +137,7 @@ public final class SimObjectStore implements ObjectStore {
                         : StoreResult.of(
                                 Arrays.copyOfRange(object, (int) positionBytes, (int) positionBytes + lengthBytes)));
         promise.thenAccept(_ -> downloads.remove(range));
-        return promise;
+        return promise.map(result -> result.map(bytes -> target.put(bytes).flip()));
     }
 
     @Override
