@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
@@ -69,7 +70,29 @@ public final class TopicReader {
         this.mayRestart = mayRestart;
     }
 
-    /// Reads what there is now.
+    /// Reads the next messages, and waits for leaders that cannot send them yet. So an empty result means that all
+    /// partitions are at their end.
+    ///
+    /// @param max of messages; less are returned if they are large
+    /// @throws ClientException with a retriable error if there is neither a message nor the end within `timeout`
+    public List<StoredMessage> readWithRetries(KafkaSession kafka, int max, Duration timeout)
+            throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            var messages = read(kafka, max);
+            // a new leader reports no high watermark until it knows what is committed
+            boolean areEndsKnown = endOffsets.values().stream().allMatch(end -> end >= 0);
+            if (!messages.isEmpty() || (missing == Errors.NONE && areEndsKnown)) return messages;
+            if (System.nanoTime() - deadlineNs >= 0)
+                throw ClientException.refused(
+                        missing == Errors.NONE ? Errors.OFFSET_NOT_AVAILABLE : missing,
+                        Optional.of("its messages cannot be read now: a leader or the object store does not respond"),
+                        "topic " + topic);
+            Thread.sleep(MessageSource.RETRY);
+        }
+    }
+
+    /// Reads what there is now. An empty result is not the end if a partition is [#missing].
     ///
     /// @param max of messages; less are returned if they are large
     public List<StoredMessage> read(KafkaSession kafka, int max) throws IOException, InterruptedException {

@@ -11,10 +11,12 @@ import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
@@ -60,6 +62,7 @@ public final class TopicInMemory extends TestSession {
     private final Map<Integer, Long> stableEnds = new TreeMap<>();
     private final Map<Integer, Long> committed = new TreeMap<>();
     private int lostResponses;
+    private final Queue<PartitionData> emptyFetches = new ArrayDeque<>();
 
     public TopicInMemory() {
         super(0, "User:alice", new ClusterCreated("cluster"), new TopicCreated(ID, NAME));
@@ -113,6 +116,17 @@ public final class TopicInMemory extends TestSession {
         return this;
     }
 
+    /// One more fetch gets no messages, as while the leader downloads them from its object store.
+    ///
+    /// @param end what the leader reports as the end of the partition; -1 if it is not certain
+    public TopicInMemory withEmptyFetch(Errors code, long end) {
+        emptyFetches.add(new PartitionData()
+                .setErrorCode(code.code())
+                .setHighWatermark(end)
+                .setLastStableOffset(end));
+        return this;
+    }
+
     /// The messages of the partition are damaged.
     public TopicInMemory withCorruptPartition(int partition) {
         corruptPartitions.add(partition);
@@ -161,6 +175,10 @@ public final class TopicInMemory extends TestSession {
     private FetchResponseData fetch(FetchRequestData request) {
         var found = new ArrayList<PartitionData>();
         for (var wanted : request.topics().getFirst().partitions()) {
+            if (!emptyFetches.isEmpty()) {
+                found.add(emptyFetches.remove().setPartitionIndex(wanted.partition()));
+                continue;
+            }
             var all = partitions.getOrDefault(wanted.partition(), List.of());
             if (wanted.fetchOffset() < startOffsets.getOrDefault(wanted.partition(), 0L)) {
                 found.add(new PartitionData()

@@ -182,7 +182,7 @@ function stillMissing(before, found) {
 
 function missingText(partitions) {
   return partitions.length > 0 && h('span', {class: 'error'},
-    ` Messages of these partitions are missing, because they have no leader: ${partitions.join(', ')}`);
+    ` Messages of these partitions are missing, because they have no leader, or the object store is slow: ${partitions.join(', ')}`);
 }
 
 /// The time of an input field, which is in the time zone of the browser.

@@ -25,6 +25,9 @@ final class DeadLetterScan {
     /// After this time, a response says that there is more.
     private static final Duration MAX_DURATION = Duration.ofSeconds(20);
 
+    /// For how long one read waits for a leader or the object store. Then the request fails.
+    static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+
     private static final int MESSAGES_PER_READ = 500;
 
     /// Called for each dead letter, in order for each partition. Returns whether to go on. Its bytes are part of a
@@ -96,21 +99,26 @@ final class DeadLetterScan {
     }
 
     /// @return whether everything was read, or the visitor has ended it
+    /// @throws ClientException if the next dead letters cannot be read within [#READ_TIMEOUT]
     boolean read(Visitor visitor) throws Problem, IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + MAX_DURATION.toNanos();
         var ends = OffsetLookup.find(kafka, topic, partitions, OffsetLookup.LATEST);
         var reader = new TopicReader(topic, true);
         OffsetLookup.find(kafka, topic, partitions, OffsetLookup.EARLIEST).forEach(reader::seek);
         while (true) {
-            var messages = reader.read(kafka, MESSAGES_PER_READ);
-            for (var message : messages) {
+            reader.positions().forEach((partition, position) -> {
+                if (position >= ends.getOrDefault(partition, 0L)) reader.remove(partition);
+            });
+            if (reader.positions().isEmpty()) return true;
+            if (System.nanoTime() - deadlineNs >= 0) return false;
+            var before = reader.positions();
+            for (var message : reader.readWithRetries(kafka, MESSAGES_PER_READ, READ_TIMEOUT)) {
                 if (message.offset() >= ends.getOrDefault(message.partition(), 0L)) continue;
                 if (!visitor.visit(states.next(message.partition(), message.toLogRecord()))) return true;
+                // a visitor may wait for a download with each dead letter
+                if (System.nanoTime() - deadlineNs >= 0) return false;
             }
-            boolean isAtEnd = reader.positions().entrySet().stream()
-                    .allMatch(each -> each.getValue() >= ends.getOrDefault(each.getKey(), 0L));
-            if (isAtEnd || messages.isEmpty()) return isAtEnd;
-            if (System.nanoTime() - deadlineNs >= 0) return false;
+            if (reader.positions().equals(before)) return false;
         }
     }
 }

@@ -108,12 +108,13 @@ public final class RedriveRoute {
         out.endArray();
     }
 
-    private static @Nullable LogRecord read(KafkaSession kafka, DeadLetterOrigin origin)
+    /// See [RedriveRun.SourceReader#find].
+    static @Nullable LogRecord read(KafkaSession kafka, DeadLetterOrigin origin)
             throws IOException, InterruptedException {
-        var reader = new TopicReader(origin.topic(), true);
+        var reader = new TopicReader(origin.topic(), false);
         reader.seek(origin.partition(), origin.offset());
         try {
-            var found = reader.read(kafka, 1);
+            var found = reader.readWithRetries(kafka, 1, DeadLetterScan.READ_TIMEOUT);
             return found.isEmpty() ? null : found.getFirst().toLogRecord();
         } catch (ClientException e) {
             if (e.isMissingRight() || e.failure() instanceof Failure.OffsetAfterEnd) return null;

@@ -54,7 +54,7 @@ final class MessageSearch {
     /// @param next       where to continue, by partition
     /// @param isComplete whether everything was searched
     /// @param scanned    how many messages were looked at
-    /// @param missing    the partitions that were not searched to the end, because no leader responds
+    /// @param missing    the partitions that were not searched to the end, because no leader sends them in time
     record Result(
             List<StoredMessage> messages,
             Map<Integer, Long> next,
