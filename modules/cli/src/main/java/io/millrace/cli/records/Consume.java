@@ -257,12 +257,20 @@ public final class Consume extends CliCommand {
         } else {
             var lookup = OffsetLookup.of(consumer);
             var first = begin instanceof TopicPosition.Last(long count) && count <= LastRecords.MAX_COUNT
-                    ? new LastRecords(consumer, connectionOptions.timeout())
-                            .find(chosen, lookup.bounds(chosen), (int) count)
+                    ? findLast(consumer, chosen, (int) count)
                     : lookup.resolve(begin, chosen);
             loop.consumeAssigned(first, follow ? Map.of() : lookup.resolve(end, chosen));
         }
         return stop.isRequested() ? ExitCode.INTERRUPTED : ExitCode.OK;
+    }
+
+    private Map<TopicPartition, Long> findLast(Consumer<byte[], byte[]> consumer, Set<TopicPartition> chosen, int count)
+            throws Exception {
+        var search = new LastRecords(consumer, connectionOptions.timeout());
+        var found = search.find(chosen, OffsetLookup.of(consumer).bounds(chosen), count);
+        if (search.hasTimedOut())
+            note("the search for the last records has timed out, so some may be missing; raise --timeout");
+        return found;
     }
 
     private Set<TopicPartition> selectedPartitions(Consumer<byte[], byte[]> consumer) throws CommandException {

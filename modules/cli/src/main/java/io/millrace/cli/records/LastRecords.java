@@ -26,6 +26,7 @@ final class LastRecords {
 
     private final Consumer<byte[], byte[]> consumer;
     private final long deadlineNs;
+    private boolean hasTimedOut;
 
     /// @param consumer has no group
     /// @param timeout  for the whole search; then there are fewer records after the offsets that are returned
@@ -54,10 +55,16 @@ final class LastRecords {
             }
             consumer.assign(open.keySet());
         }
+        hasTimedOut = !open.isEmpty();
         consumer.unsubscribe();
         var found = new TreeMap<TopicPartition, Long>(OffsetLookup.PARTITION_ORDER);
         searches.forEach((partition, search) -> found.put(partition, search.found));
         return found;
+    }
+
+    /// Whether [#find] has run out of time, so that there may be more records than it has found.
+    boolean hasTimedOut() {
+        return hasTimedOut;
     }
 
     /// Ends the search in a partition with a corrupt record. It is reported if it is among those to print.
