@@ -129,14 +129,17 @@ class DeadLetterWriterTest {
         fixture.runAll();
     }
 
-    private DeadLetters writer(Map<String, String> server) {
-        var topics = new DeadLetterTopics(
+    private DeadLetterTopics topics(Map<String, String> server) {
+        return new DeadLetterTopics(
                 fixture.quorum,
                 new MetadataBarrier(fixture.quorum, fixture.shards),
                 TestRequests.configs(server),
                 Uuid::randomUuid);
+    }
+
+    private DeadLetters writer(Map<String, String> server) {
         return new DeadLetterWriter(
-                countingContext(), fixture.shards, topics, _ -> new BrokerClients(_ -> new LocalClient()));
+                countingContext(), fixture.shards, topics(server), _ -> new BrokerClients(_ -> new LocalClient()));
     }
 
     private ShardContext countingContext() {
@@ -235,9 +238,13 @@ class DeadLetterWriterTest {
     }
 
     private static String origin(int offset) {
-        return ("topic=orders topic.id=%s partition=1 offset=%d group=billing delivery.count=5"
+        return origin(offset, 5);
+    }
+
+    private static String origin(int offset, long timestampMs) {
+        return ("topic=orders topic.id=%s partition=1 offset=%d timestamp=%d group=billing delivery.count=5"
                         + " message=rejected by a member")
-                .formatted(BrokerFixture.ORDERS, offset);
+                .formatted(BrokerFixture.ORDERS, offset, timestampMs);
     }
 
     @Test
@@ -364,8 +371,8 @@ class DeadLetterWriterTest {
         assertTrue(letters.getFirst().startsWith("key=xxx"));
         assertEquals(
                 List.of(
-                        "null=null " + origin(4) + "; the record cannot be read",
-                        "null=null " + origin(5) + "; the record cannot be read",
+                        "null=null " + origin(4, -1) + "; the record cannot be read",
+                        "null=null " + origin(5, -1) + "; the record cannot be read",
                         "key=last trace=t1 empty=null " + origin(6)),
                 letters.subList(1, letters.size()));
     }

@@ -122,12 +122,23 @@ public record DeadLetterOrigin(
                 reason(text(headers, writer, writer.message), text(headers, writer, writer.exception))));
     }
 
-    /// A node writes the id after the name. An id before the last name is left from an earlier dead letter.
     private static @Nullable Uuid topicId(List<Header> headers) {
+        var text = text(fromLastName(headers), Writer.SHARE_GROUP, "topic.id");
+        return text.matches("[A-Za-z0-9_-]{22}") ? Uuid.fromString(text) : null;
+    }
+
+    /// A node writes the name of the source first. Headers before the last name are left from an earlier dead
+    /// letter.
+    private static List<Header> fromLastName(List<Header> headers) {
         int name = headers.size() - 1;
         while (!Writer.SHARE_GROUP.namesSource(headers.get(name))) name--;
-        var text = text(headers.subList(name, headers.size()), Writer.SHARE_GROUP, "topic.id");
-        return text.matches("[A-Za-z0-9_-]{22}") ? Uuid.fromString(text) : null;
+        return headers.subList(name, headers.size());
+    }
+
+    /// The timestamp that the record of a dead letter has in its source; -1 if unknown.
+    long sourceTimestampMs(LogRecord letter) {
+        if (writer != Writer.SHARE_GROUP) return -1;
+        return number(fromLastName(letter.headers()), writer, "timestamp", Long.MAX_VALUE);
     }
 
     /// Whether the source was deleted, and the topic that has its name now is another one.
@@ -170,14 +181,16 @@ public record DeadLetterOrigin(
         return partition >= 0 && offset >= 0;
     }
 
-    /// Whether a record can be the one that a dead letter is about. A newer one is not: its topic was deleted and
-    /// created again. Without the id of the topic, only the time tells that.
+    /// Whether a record can be the one that a dead letter is about. After a restore or an unclean election, a
+    /// record with another timestamp may have its offset. If neither that timestamp nor the id of the topic is
+    /// known, a record that is newer than the dead letter is of a topic that was deleted and created again.
     ///
-    /// @param found        a record of the partition that the dead letter names
-    /// @param deadLetterMs the timestamp of the dead letter
-    public boolean isAbout(LogRecord found, long deadLetterMs) {
-        return found.offset() == offset
-                && (topicId != null || found.timestampMs() <= deadLetterMs + MAX_CLOCK_DIFFERENCE_MS);
+    /// @param found a record of the partition that the dead letter names
+    public boolean isAbout(LogRecord found, LogRecord letter) {
+        if (found.offset() != offset) return false;
+        long timestampMs = sourceTimestampMs(letter);
+        if (timestampMs >= 0) return found.timestampMs() == timestampMs;
+        return topicId != null || found.timestampMs() <= letter.timestampMs() + MAX_CLOCK_DIFFERENCE_MS;
     }
 
     private static @Nullable ByteBuffer last(List<Header> headers, Writer writer, String name) {

@@ -3,6 +3,8 @@ package io.millrace.client.deadletter;
 import io.millrace.client.Failure;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.LogRecord;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -54,26 +56,44 @@ public final class DeadLetterStates {
     record Place(
             int partition, OffsetRange offsets, @Nullable SourceRecord source) {}
 
-    /// Identifies the record that a dead letter is about.
+    /// Identifies the record that a dead letter is about. Its place is not enough: offsets are used again after a
+    /// restore, after an unclean election, and by a new topic with the same name.
     ///
-    /// @param checksum of key and value if the id of the topic is unknown, else 0. It tells the records of a topic
-    ///                 from those of a deleted topic with the same name
+    /// @param checksum of the timestamp and the content of the record, as far as the dead letter has them
     record SourceRecord(String topic, @Nullable Uuid topicId, int partition, long offset, String group, long checksum) {
 
         private static @Nullable SourceRecord of(@Nullable DeadLetterOrigin origin, LogRecord letter) {
             if (origin == null || origin.offset() < 0) return null;
-            var checksum = new CRC32C();
-            if (origin.topicId() == null && letter.key() != null)
-                checksum.update(letter.key().duplicate());
-            if (origin.topicId() == null && letter.value() != null)
-                checksum.update(letter.value().duplicate());
             return new SourceRecord(
                     origin.topic(),
                     origin.topicId(),
                     origin.partition(),
                     origin.offset(),
                     origin.group(),
-                    checksum.getValue());
+                    checksumOf(origin, letter));
+        }
+
+        private static long checksumOf(DeadLetterOrigin origin, LogRecord letter) {
+            var checksum = new CRC32C();
+            update(checksum, origin.sourceTimestampMs(letter));
+            update(checksum, letter.key());
+            update(checksum, letter.value());
+            // Only nodes write the id. Applications may add other headers with each attempt, as for tracing.
+            if (origin.topicId() == null) return checksum.getValue();
+            for (var header : origin.sourceHeaders(letter.headers())) {
+                update(checksum, StandardCharsets.UTF_8.encode(header.key()));
+                update(checksum, header.value());
+            }
+            return checksum.getValue();
+        }
+
+        private static void update(CRC32C checksum, @Nullable ByteBuffer field) {
+            update(checksum, field == null ? -1 : field.remaining());
+            if (field != null) checksum.update(field.duplicate());
+        }
+
+        private static void update(CRC32C checksum, long number) {
+            checksum.update(ByteBuffer.allocate(Long.BYTES).putLong(0, number));
         }
     }
 

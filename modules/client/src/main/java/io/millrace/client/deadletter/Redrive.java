@@ -160,7 +160,7 @@ public final class Redrive {
             return null;
         }
         boolean isCopy = !origin.isReference(letter);
-        if (!isCopy && (found == null || !origin.isAbout(found, letter.timestampMs()))) {
+        if (!isCopy && (found == null || !origin.isAbout(found, letter))) {
             withoutContent++;
             return null;
         }

@@ -113,9 +113,10 @@ class DeadLetterOriginTest {
     @Test
     void aRecordOfANewTopicIsNotTheOneThatWasRejected() {
         var origin = DeadLetterOrigin.of(shareGroup("orders")).orElseThrow();
-        assertTrue(origin.isAbout(new LogRecord(77, 1_000_000, null, null, List.of()), 1_000_100));
-        assertFalse(origin.isAbout(new LogRecord(78, 1_000_000, null, null, List.of()), 1_000_100));
-        assertFalse(origin.isAbout(new LogRecord(77, 5_000_000, null, null, List.of()), 1_000_100));
+        var letter = new LogRecord(0, 1_000_100, null, null, shareGroup("orders"));
+        assertTrue(origin.isAbout(new LogRecord(77, 1_000_000, null, null, List.of()), letter));
+        assertFalse(origin.isAbout(new LogRecord(78, 1_000_000, null, null, List.of()), letter));
+        assertFalse(origin.isAbout(new LogRecord(77, 5_000_000, null, null, List.of()), letter));
     }
 
     @Test

@@ -43,7 +43,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes dead letters to the leaders of their topic, on any node: copies of the records with headers that tell
-/// where they are from. The headers have the names and form of Kafka 4.4; the id of the topic is an addition.
+/// where they are from. The headers have the names and form of Kafka 4.4; the id of the topic and the timestamp
+/// of the record are additions, which tell it from later records at the same offset.
 ///
 /// Invariant: if a topic deletes what is consumed, each of its dead letters has the whole record.
 ///
@@ -57,9 +58,13 @@ final class DeadLetterWriter implements DeadLetters {
     static final String TOPIC_ID_HEADER = "__dlq.errors.topic.id";
     static final String PARTITION_HEADER = "__dlq.errors.partition";
     static final String OFFSET_HEADER = "__dlq.errors.offset";
+    static final String TIMESTAMP_HEADER = "__dlq.errors.timestamp";
     static final String GROUP_HEADER = "__dlq.errors.group";
     static final String DELIVERY_COUNT_HEADER = "__dlq.errors.delivery.count";
     static final String MESSAGE_HEADER = "__dlq.errors.message";
+
+    /// The timestamp of a record that cannot be read.
+    private static final long UNKNOWN_TIMESTAMP = -1;
 
     /// A batch has more than one record only up to this size.
     private static final long BATCH_BYTES = 1 << 20;
@@ -280,7 +285,8 @@ final class DeadLetterWriter implements DeadLetters {
             boolean isCopied = topics.copiesRecords(owner.image(), id.group()) || isDeletedWhenConsumed();
             long nowMs = clock.wallMs();
             return (batch, record) -> {
-                if (!batch.isAddressed()) return isCopied ? copy(record, nowMs) : reference(record.offset(), nowMs, "");
+                if (!batch.isAddressed())
+                    return isCopied ? copy(record, nowMs) : reference(record.offset(), record.timestampMs(), nowMs, "");
                 var own = AddressedRecords.unwrap(record, id.group());
                 return own == null ? null : copy(own, nowMs);
             };
@@ -288,22 +294,23 @@ final class DeadLetterWriter implements DeadLetters {
 
         private LogRecord copy(LogRecord record, long nowMs) {
             var headers = new ArrayList<>(record.headers());
-            headers.addAll(originHeaders(record.offset(), ""));
+            headers.addAll(originHeaders(record.offset(), record.timestampMs(), ""));
             return new LogRecord(record.offset(), nowMs, record.key(), record.value(), List.copyOf(headers));
         }
 
         /// A dead letter that has only headers: the record stays where it is.
-        private LogRecord reference(long offset, long nowMs, String remark) {
-            return new LogRecord(offset, nowMs, null, null, originHeaders(offset, remark));
+        private LogRecord reference(long offset, long timestampMs, long nowMs, String remark) {
+            return new LogRecord(offset, nowMs, null, null, originHeaders(offset, timestampMs, remark));
         }
 
-        private List<Header> originHeaders(long offset, String remark) {
+        private List<Header> originHeaders(long offset, long timestampMs, String remark) {
             var about = Objects.requireNonNull(dead.floorEntry(offset)).getValue();
             return List.of(
                     header(TOPIC_HEADER, source.topic()),
                     header(TOPIC_ID_HEADER, source.id().topicId().toString()),
                     header(PARTITION_HEADER, Integer.toString(id.partition())),
                     header(OFFSET_HEADER, Long.toString(offset)),
+                    header(TIMESTAMP_HEADER, Long.toString(timestampMs)),
                     header(GROUP_HEADER, id.group()),
                     header(DELIVERY_COUNT_HEADER, Integer.toString(about.deliveryCount())),
                     header(MESSAGE_HEADER, about.reason() + remark));
@@ -327,7 +334,8 @@ final class DeadLetterWriter implements DeadLetters {
             long end = Math.min(offsets.end(), reader.endOfBatch(source, offsets.first()));
             var letters = new ArrayList<LogRecord>();
             for (long offset = offsets.first(); offset < end; offset++)
-                if (isDead(offset)) letters.add(reference(offset, clock.wallMs(), "; the record cannot be read"));
+                if (isDead(offset))
+                    letters.add(reference(offset, UNKNOWN_TIMESTAMP, clock.wallMs(), "; the record cannot be read"));
             write(letters, 0, end);
         }
     }
