@@ -19,6 +19,7 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
+import io.millrace.metadata.image.MetadataRecord.TopicFollowed;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.OffsetRange;
@@ -548,5 +549,24 @@ class DeadLetterWriterTest {
         var written = writer(Map.of()).write(owner, partition, dead, progress::add);
         assertEquals(Errors.NONE, finish(written));
         assertEquals(List.of("key=value 1 trace=t1 empty=null " + origin(1)), deadLetters());
+    }
+
+    @Test
+    void aReadOnlyClusterSaysWhatToSetInsteadOfAFollowedTopic() {
+        var followed = new Uuid(6, 7);
+        fixture.create("dlq.billing", followed, 1, "errors.deadletterqueue.group.enable", "true");
+        fixture.applyRecords(new TopicFollowed(followed), new TopicFollowed(BrokerFixture.ORDERS));
+        var shard = fixture.shard(0);
+        var target = topics(Map.of())
+                .find(shard, "billing", shard.image().topic("orders").orElseThrow());
+        var reason = assertInstanceOf(DeadLetterTopics.Target.Refused.class, target.value())
+                .reason();
+        assertTrue(reason.contains("errors.deadletterqueue.topic.name=dlq.billing.local --group billing"), reason);
+
+        setForGroup("errors.deadletterqueue.topic.name", "dlq.billing.local");
+        fixture.create("dlq.billing.local", DEAD, 1, "errors.deadletterqueue.group.enable", "true");
+        fixture.runAll();
+        assertEquals(Errors.NONE, write(Map.of(), 0, 1));
+        assertEquals(1, deadLetters().size());
     }
 }

@@ -79,6 +79,8 @@ public final class DeadLetterTopics {
         boolean isSource = own.equals(source.name());
         var name = isSource ? DeadLetterSettings.defaultTopic(own, server) : own;
         var existing = image.topic(name);
+        if (existing.isPresent()
+                && image.remoteLogs().followed().contains(existing.get().id())) return refusedAsReadOnly(name, group);
         boolean isWanted = configured != null || isSource;
         if (existing.isEmpty() && !isWanted && !server.get(DeadLetterSettings.AUTO_CREATE))
             return Promise.completed(new Target.None());
@@ -139,6 +141,12 @@ public final class DeadLetterTopics {
 
     private static Promise<Target> refused(String reason) {
         return Promise.completed(new Target.Refused(Errors.POLICY_VIOLATION, reason));
+    }
+
+    private static Promise<Target> refusedAsReadOnly(String topic, String group) {
+        return refused(("topic %s is read-only, because it follows another cluster. Choose a topic of this cluster:"
+                        + " millrace config set %s=%s.local --group %s")
+                .formatted(topic, DeadLetterSettings.TOPIC.name(), topic, group));
     }
 
     private Promise<Target> addSources(Shard caller, AddDeadLetterSources command) {

@@ -243,6 +243,8 @@ final class DeadLetterWriter implements DeadLetters {
             } while (end < letters.size() && BatchBuilder.maxSizeOf(letters.get(end)) <= freeBytes);
             int nextIndex = end;
             send(batch.build()).thenAccept(code -> {
+                if (code == Errors.POLICY_VIOLATION)
+                    logProblem(id, source.topic(), "topic %s refuses them with %s".formatted(target.name(), code));
                 if (code != Errors.NONE) {
                     result.complete(code);
                     return;
