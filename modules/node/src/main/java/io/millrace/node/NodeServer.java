@@ -38,6 +38,7 @@ import io.millrace.node.partition.PartitionTasks;
 import io.millrace.node.recovery.MetadataCopier;
 import io.millrace.node.recovery.RecoveryFiles;
 import io.millrace.node.recovery.RecoveryParticipant;
+import io.millrace.node.restore.BackupWait;
 import io.millrace.node.restore.Restore;
 import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.AccessControlCheck;
@@ -298,6 +299,7 @@ final class NodeServer implements AutoCloseable {
         AccessControlCheck.warnAboutOpenListeners(config.listeners(), config.values(), quorum.image());
         PartitionTasks.awaitMetadata(shards, quorum);
         restore.complete(broker.tiering(), quorum);
+        BackupWait.run(quorum, loops.control(), broker.tiering() != null, Thread::sleep);
         broker.startBalancing(
                 context,
                 quorum,

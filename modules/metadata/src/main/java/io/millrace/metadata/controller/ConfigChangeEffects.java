@@ -13,7 +13,7 @@ import java.util.Set;
 ///
 /// When a node is drained (`leadership.allowed=false`), its leaderships move to other nodes. When
 /// `min.insync.replicas` is lowered, the high watermark may advance again; replicas outside the ISR then lose
-/// their eligibility as leaders.
+/// their eligibility as leaders. When tiering is switched off for a topic that awaits a backup, it gets leaders.
 final class ConfigChangeEffects {
 
     private static final Set<String> SETTINGS_WITH_EFFECT =
@@ -22,9 +22,10 @@ final class ConfigChangeEffects {
     private ConfigChangeEffects() {}
 
     static ControllerResult addTo(ClusterImage image, ControllerResult result) {
-        if (result.records().stream().noneMatch(ConfigChangeEffects::affectsPartitions)) return result;
-        var isrRules = new LeaderAndIsrRules(image.after(result.records(), image.index()));
         var records = new ArrayList<>(result.records());
+        records.addAll(AdoptedTopics.release(image, result.records()));
+        if (records.stream().noneMatch(ConfigChangeEffects::affectsPartitions)) return result;
+        var isrRules = new LeaderAndIsrRules(image.after(records, image.index()));
         records.addAll(isrRules.applyToAll(isrRules::withCurrentNodes));
         return new ControllerResult(records, result.response());
     }
@@ -33,6 +34,7 @@ final class ConfigChangeEffects {
         return switch (record) {
             case ConfigSet set -> SETTINGS_WITH_EFFECT.contains(set.name());
             case ConfigUnset unset -> SETTINGS_WITH_EFFECT.contains(unset.name());
+            case MetadataRecord.BackupAwaited _ -> true;
             default -> false;
         };
     }

@@ -188,6 +188,14 @@ public final class ControllerCommandCodec {
                 out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(source)));
                 yield 45;
             }
+            case StoreCommand.AdoptTopics(var source) -> {
+                out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(source)));
+                yield 46;
+            }
+            case StoreCommand.CompleteRecovery(long clockMs) -> {
+                out.number(clockMs);
+                yield 47;
+            }
             case DeleteTopics(var topics) -> {
                 out.list(topics, topic -> CommandValueCodecs.write(topic, out));
                 yield 13;
@@ -347,6 +355,8 @@ public final class ControllerCommandCodec {
             case 43 -> new AdvanceStoreClock(RemoteLogCodec.clock(in));
             case 44 -> new StoreCommand.CompleteRestore();
             case 45 -> new StoreCommand.FollowTopics(MetadataRecordCodec.decode(in.bytes()));
+            case 46 -> new StoreCommand.AdoptTopics(MetadataRecordCodec.decode(in.bytes()));
+            case 47 -> new StoreCommand.CompleteRecovery(in.longNumber());
             case 40 ->
                 new AddDeadLetterSources(
                         in.text(), in.list(() -> ProvenanceCodec.source(in)), in.optional(() -> createTopics(in)));

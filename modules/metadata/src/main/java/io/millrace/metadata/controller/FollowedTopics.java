@@ -43,7 +43,7 @@ import org.apache.kafka.common.Uuid;
 public final class FollowedTopics {
 
     /// A command ends with the first topic that reaches this number of records.
-    private static final int RECORDS_PER_COMMAND = 2_000;
+    static final int RECORDS_PER_COMMAND = 2_000;
 
     private final ClusterImage image;
     private final ClusterImage source;
@@ -93,7 +93,8 @@ public final class FollowedTopics {
                 && !setting.equals(TopicSettings.MIN_INSYNC_REPLICAS.name());
     }
 
-    private static List<Topic> byName(ClusterImage source) {
+    /// Without internal topics.
+    static List<Topic> byName(ClusterImage source) {
         return source.topics().stream()
                 .filter(topic -> !topic.isInternal())
                 .sorted(Comparator.comparing(Topic::name))
@@ -101,7 +102,7 @@ public final class FollowedTopics {
     }
 
     /// Adds the records that build a topic with its views.
-    private static void describe(ClusterImage source, Topic topic, List<MetadataRecord> records) {
+    static void describe(ClusterImage source, Topic topic, List<MetadataRecord> records) {
         var id = topic.id();
         records.add(new TopicCreated(id, topic.name()));
         for (int i = 0; i < topic.partitions().size(); i++)

@@ -28,6 +28,8 @@ import java.util.stream.Stream;
 ///
 /// Invariant: the leader is live and in sync, and no replica in sync has a better [NodeFitness].
 /// Among equals, the current leader stays.
+///
+/// Invariant: a partition gets no leader while its topic awaits a backup, see [AdoptedTopics].
 final class LeaderAndIsrRules {
 
     /// Computes the next state of one partition; returns the same state if nothing changes.
@@ -183,7 +185,10 @@ final class LeaderAndIsrRules {
                 .filter(id -> candidates.contains(id) && eligibility.isLive(id))
                 .toList();
         int leader = eligibility.bestLeader(inSync, state.leader());
-        if (leader == PartitionState.NO_LEADER) {
+        if (!state.hasLeader() && image.remoteLogs().awaitingBackup().contains(topic.id())) {
+            leader = PartitionState.NO_LEADER;
+            inSync = List.of();
+        } else if (leader == PartitionState.NO_LEADER) {
             // No live replica is in sync: elect an eligible one, which becomes the only member of the ISR.
             leader = eligibility.bestLeader(
                     replicas.ids().stream().filter(complete::contains).toList(), state.leader());

@@ -132,6 +132,12 @@ public final class LeaderElections {
                 ? state.hasLeader()
                 : state.leader() == state.replicas().getFirst() && !reports.isOnFullDisk(state.leader());
         if (isNotNeeded && !mustLeaveDisks) return failed(partition, Errors.ELECTION_NOT_NEEDED);
+        if (image.remoteLogs().awaitingBackup().contains(topic.id()))
+            return new ElectedLeader(
+                    partition,
+                    Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
+                    "The recovered cluster has not read the newest backup in its object store yet;"
+                            + " the logs of the nodes say why");
         var next = switch (kind) {
             case PREFERRED -> electPreferred(state, withSpace, reports);
             case UNCLEAN -> electUnclean(topic, state, reports);

@@ -46,6 +46,7 @@ public final class RecoveredMetadata {
         for (var node : last.nodes()) records.add(new NodeRegistered(node.withState(NodeState.FENCED)));
         int epochGap = Math.multiplyExact(gaps, EPOCH_GAP);
         records.addAll(new LeaderAndIsrRules(last).applyToAll((_, state) -> recover(state, survivors, epochGap)));
+        records.addAll(AdoptedTopics.begin(last));
         return last.after(records, last.index());
     }
 

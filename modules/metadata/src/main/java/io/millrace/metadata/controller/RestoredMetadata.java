@@ -64,14 +64,15 @@ public final class RestoredMetadata {
             case NodeRegistered _, NodeRemoved _, NodeIdAllocated _, VotersChanged _, DiskQuotaExceeded _ ->
                 Optional.empty();
             case PartitionCreated(var topic, int index, var state) ->
-                Optional.of(new PartitionCreated(topic, index, onFirstNode(state)));
+                Optional.of(new PartitionCreated(topic, index, onOneNode(state, node)));
             case RemoteLogSet(var partition, var log) -> Optional.of(new RemoteLogSet(partition, withVersionGap(log)));
             case ConfigSet setting when !isRestored(setting) -> Optional.empty();
             default -> Optional.of(record);
         };
     }
 
-    private PartitionState onFirstNode(PartitionState state) {
+    /// The state of a partition whose records are only in the store: `node` has its only replica, and may lead.
+    static PartitionState onOneNode(PartitionState state, int node) {
         return new PartitionState(
                 List.of(node),
                 List.of(),

@@ -46,4 +46,20 @@ public sealed interface StoreCommand extends ControllerCommand {
             source = List.copyOf(source);
         }
     }
+
+    /// A recovered quorum takes topics from a backup that is newer than its metadata, see [AdoptedTopics].
+    ///
+    /// @param source builds an image with these topics as they are in the backup, the defaults of topics, and
+    ///               tombstones of deleted topics
+    record AdoptTopics(List<MetadataRecord> source) implements StoreCommand {
+
+        public AdoptTopics {
+            source = List.copyOf(source);
+        }
+    }
+
+    /// No backup has newer remote logs than the metadata, see [RemoteLogs#isRecovering].
+    ///
+    /// @param clockMs the time of the [StoreClock] in the newest backup; 0 if there is none
+    record CompleteRecovery(long clockMs) implements StoreCommand {}
 }

@@ -20,6 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// Invariants: only the leader of the current epoch changes a remote log; neither its start nor its end goes back;
 /// its objects begin at or before its start. The remote logs of followed topics change only with their backups.
+/// For the time after a recovery of the quorum, see [AdoptedTopics].
 final class StoreRules {
 
     private StoreRules() {}
@@ -30,13 +31,19 @@ final class StoreRules {
                     Errors.UNSUPPORTED_VERSION, "the upgrade of the cluster is not complete"));
         var records = switch (command) {
             case UpdateRemoteLogs update -> update(image, update);
-            case AdvanceStoreClock(var clock) -> advance(image.remoteLogs().clock(), clock);
+            case AdvanceStoreClock(var clock) ->
+                image.remoteLogs().isRecovering()
+                        ? List.<MetadataRecord>of()
+                        : advance(image.remoteLogs().clock(), clock);
             case StoreCommand.CompleteRestore() ->
                 image.remoteLogs().isRestoring()
                         ? List.<MetadataRecord>of(new MetadataRecord.RestoringSet(false))
                         : List.<MetadataRecord>of();
             case StoreCommand.FollowTopics(var source) ->
                 FollowedTopics.decide(image, ClusterImage.EMPTY.after(source, 0));
+            case StoreCommand.AdoptTopics(var source) ->
+                AdoptedTopics.decide(image, ClusterImage.EMPTY.after(source, 0));
+            case StoreCommand.CompleteRecovery(long clockMs) -> AdoptedTopics.complete(image, clockMs);
         };
         return new ControllerResult(records, new ControllerResponse.Done());
     }

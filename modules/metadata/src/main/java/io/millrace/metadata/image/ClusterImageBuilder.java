@@ -2,6 +2,7 @@ package io.millrace.metadata.image;
 
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.metadata.image.MetadataRecord.AclRemoved;
+import io.millrace.metadata.image.MetadataRecord.BackupAwaited;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
@@ -19,6 +20,7 @@ import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
 import io.millrace.metadata.image.MetadataRecord.QuotaUnset;
+import io.millrace.metadata.image.MetadataRecord.RecoveryIndexSet;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
 import io.millrace.metadata.image.MetadataRecord.RestoringSet;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
@@ -151,6 +153,8 @@ final class ClusterImageBuilder {
                 remoteLogs.follow(id);
             }
             case RestoringSet(boolean isRestoring) -> remoteLogs.setRestoring(isRestoring);
+            case RecoveryIndexSet(long index) -> remoteLogs.setRecoveryIndex(index);
+            case BackupAwaited(var topic, boolean isAwaited) -> remoteLogs.setAwaitingBackup(topic, isAwaited);
             case ConfigSet(var resource, var name, var value) ->
                 changeConfigs(resource, settings -> settings.put(name, value));
             case ConfigUnset(var resource, var name) -> changeConfigs(resource, settings -> settings.remove(name));

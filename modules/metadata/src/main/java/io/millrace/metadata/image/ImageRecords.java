@@ -1,6 +1,7 @@
 package io.millrace.metadata.image;
 
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
+import io.millrace.metadata.image.MetadataRecord.BackupAwaited;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.DeadLetterSourcesSet;
@@ -13,6 +14,7 @@ import io.millrace.metadata.image.MetadataRecord.NodeRemoved;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
+import io.millrace.metadata.image.MetadataRecord.RecoveryIndexSet;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
 import io.millrace.metadata.image.MetadataRecord.RestoringSet;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
@@ -87,6 +89,8 @@ final class ImageRecords {
     private static void addRemoteLogs(RemoteLogs logs, List<MetadataRecord> records) {
         if (!logs.clock().equals(StoreClock.NONE)) records.add(new StoreClockSet(logs.clock()));
         if (logs.isRestoring()) records.add(new RestoringSet(true));
+        if (logs.isRecovering()) records.add(new RecoveryIndexSet(logs.recoveryIndex()));
+        for (var topic : logs.awaitingBackup()) records.add(new BackupAwaited(topic, true));
         for (var topic : logs.followed()) records.add(new TopicFollowed(topic));
         for (var topic : new TreeSet<>(logs.topics()))
             logs.ofTopic(topic)

@@ -80,6 +80,12 @@ public sealed interface MetadataRecord {
     /// The cluster was made from a backup and lacks its group offsets and schemas, or has them now.
     record RestoringSet(boolean isRestoring) implements MetadataRecord {}
 
+    /// See [RemoteLogs#recoveryIndex].
+    record RecoveryIndexSet(long index) implements MetadataRecord {}
+
+    /// A topic joins or leaves [RemoteLogs#awaitingBackup].
+    record BackupAwaited(Uuid topic, boolean isAwaited) implements MetadataRecord {}
+
     record ConfigSet(ConfigResource resource, String name, String value) implements MetadataRecord {}
 
     /// A setting of a resource was removed.

@@ -2,6 +2,7 @@ package io.millrace.metadata.image;
 
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.metadata.image.MetadataRecord.AclRemoved;
+import io.millrace.metadata.image.MetadataRecord.BackupAwaited;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
@@ -19,6 +20,7 @@ import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.MetadataRecord.QuotaSet;
 import io.millrace.metadata.image.MetadataRecord.QuotaUnset;
+import io.millrace.metadata.image.MetadataRecord.RecoveryIndexSet;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
 import io.millrace.metadata.image.MetadataRecord.RestoringSet;
 import io.millrace.metadata.image.MetadataRecord.ScramSet;
@@ -262,6 +264,15 @@ public final class MetadataRecordCodec {
                 out.flag(isRestoring);
                 yield 32;
             }
+            case RecoveryIndexSet(long index) -> {
+                out.number(index);
+                yield 33;
+            }
+            case BackupAwaited(var topic, boolean isAwaited) -> {
+                out.uuid(topic);
+                out.flag(isAwaited);
+                yield 34;
+            }
         };
     }
 
@@ -323,6 +334,8 @@ public final class MetadataRecordCodec {
             case 30 -> new StoreClockSet(RemoteLogCodec.clock(in));
             case 31 -> new TopicFollowed(in.uuid());
             case 32 -> new RestoringSet(in.flag());
+            case 33 -> new RecoveryIndexSet(in.longNumber());
+            case 34 -> new BackupAwaited(in.uuid(), in.flag());
             default -> throw UnreadableRecordException.ofNewerRelease("there is a metadata record of type " + type);
         };
     }

@@ -15,19 +15,31 @@ import org.jspecify.annotations.Nullable;
 /// What the cluster has in the object store, by partition. Immutable; unchanged topics are shared between images.
 public final class RemoteLogs {
 
-    static final RemoteLogs NONE = new RemoteLogs(Map.of(), StoreClock.NONE, Set.of(), false);
+    /// The [#recoveryIndex] of a cluster that is not recovering.
+    public static final long NO_RECOVERY = -1;
+
+    static final RemoteLogs NONE = new RemoteLogs(Map.of(), StoreClock.NONE, Set.of(), false, NO_RECOVERY, Set.of());
 
     private final Map<Uuid, Map<Integer, RemoteLog>> byTopic;
     private final StoreClock clock;
     private final Set<Uuid> followed;
     private final boolean isRestoring;
+    private final long recoveryIndex;
+    private final Set<Uuid> awaitingBackup;
 
     private RemoteLogs(
-            Map<Uuid, Map<Integer, RemoteLog>> byTopic, StoreClock clock, Set<Uuid> followed, boolean isRestoring) {
+            Map<Uuid, Map<Integer, RemoteLog>> byTopic,
+            StoreClock clock,
+            Set<Uuid> followed,
+            boolean isRestoring,
+            long recoveryIndex,
+            Set<Uuid> awaitingBackup) {
         this.byTopic = byTopic;
         this.clock = clock;
         this.followed = followed;
         this.isRestoring = isRestoring;
+        this.recoveryIndex = recoveryIndex;
+        this.awaitingBackup = awaitingBackup;
     }
 
     /// [RemoteLog#NONE] if the partition was never tiered.
@@ -66,6 +78,23 @@ public final class RemoteLogs {
         return isRestoring;
     }
 
+    /// Whether the quorum was recovered, and its metadata has yet to be compared with the newest backup.
+    /// Meanwhile the clock stands still and no backup is taken, so nothing is deleted in the store.
+    public boolean isRecovering() {
+        return recoveryIndex != NO_RECOVERY;
+    }
+
+    /// While [#isRecovering], the index that the surviving metadata had in the lost quorum.
+    public long recoveryIndex() {
+        return recoveryIndex;
+    }
+
+    /// While [#isRecovering], the topics whose remote logs may be out of date, in the order of their ids. No
+    /// leaders are elected for them.
+    public Set<Uuid> awaitingBackup() {
+        return awaitingBackup;
+    }
+
     /// The partitions of existing topics whose [RemoteLog] differs from that in `earlier`.
     @SuppressWarnings("ReferenceEquality") // images share these maps until they change
     public List<PartitionId> changedSince(RemoteLogs earlier) {
@@ -88,6 +117,10 @@ public final class RemoteLogs {
         private final Map<Uuid, Map<Integer, RemoteLog>> changed = new LinkedHashMap<>();
         private StoreClock clock;
         private boolean isRestoring;
+        private long recoveryIndex;
+
+        /// Null while it is unchanged.
+        private @Nullable Set<Uuid> awaitingBackup;
 
         /// Null while it is unchanged.
         private @Nullable Set<Uuid> followed;
@@ -96,6 +129,7 @@ public final class RemoteLogs {
             this.before = before;
             this.clock = before.clock;
             this.isRestoring = before.isRestoring;
+            this.recoveryIndex = before.recoveryIndex;
         }
 
         void set(PartitionId partition, RemoteLog log) {
@@ -107,6 +141,7 @@ public final class RemoteLogs {
             if (changed.containsKey(topic) || before.byTopic.containsKey(topic)) changed.put(topic, new TreeMap<>());
             if (followed != null || before.followed.contains(topic))
                 mutableFollowed().remove(topic);
+            if (awaitingBackup != null || before.awaitingBackup.contains(topic)) setAwaitingBackup(topic, false);
         }
 
         void follow(Uuid topic) {
@@ -122,6 +157,16 @@ public final class RemoteLogs {
             isRestoring = value;
         }
 
+        void setRecoveryIndex(long index) {
+            recoveryIndex = index;
+        }
+
+        void setAwaitingBackup(Uuid topic, boolean isAwaiting) {
+            if (awaitingBackup == null) awaitingBackup = new TreeSet<>(before.awaitingBackup);
+            if (isAwaiting) awaitingBackup.add(topic);
+            else awaitingBackup.remove(topic);
+        }
+
         void setClock(StoreClock newClock) {
             clock = newClock;
         }
@@ -129,10 +174,13 @@ public final class RemoteLogs {
         RemoteLogs build() {
             if (changed.isEmpty()
                     && followed == null
+                    && awaitingBackup == null
+                    && recoveryIndex == before.recoveryIndex
                     && clock.equals(before.clock)
                     && isRestoring == before.isRestoring) return before;
             var topics = followed == null ? before.followed : Collections.unmodifiableSet(followed);
-            return new RemoteLogs(buildLogs(), clock, topics, isRestoring);
+            var awaiting = awaitingBackup == null ? before.awaitingBackup : Collections.unmodifiableSet(awaitingBackup);
+            return new RemoteLogs(buildLogs(), clock, topics, isRestoring, recoveryIndex, awaiting);
         }
 
         private Map<Uuid, Map<Integer, RemoteLog>> buildLogs() {

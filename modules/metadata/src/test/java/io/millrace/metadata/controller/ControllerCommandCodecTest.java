@@ -233,6 +233,8 @@ class ControllerCommandCodecTest {
             new ReportScannedDeadLetters(ID, 3, List.of("orders")),
             new StoreCommand.AdvanceStoreClock(new StoreClock(3, 2, 1)),
             new StoreCommand.CompleteRestore(),
+            new StoreCommand.AdoptTopics(List.of(new MetadataRecord.TopicTombstone(ID))),
+            new StoreCommand.CompleteRecovery(7),
             new StoreCommand.FollowTopics(List.of(new MetadataRecord.TopicTombstone(ID))),
             new StoreCommand.UpdateRemoteLogs(
                     1,

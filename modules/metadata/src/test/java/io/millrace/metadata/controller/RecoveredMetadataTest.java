@@ -21,7 +21,7 @@ class RecoveredMetadataTest {
     private final TestController lost = TestController.createWithNodes(1, 2, 3);
 
     /// A controller with the recovered metadata, after node 1 has started again.
-    private static TestController recover(ClusterImage last) {
+    static TestController recover(ClusterImage last) {
         var cluster = new TestController();
         cluster.apply(RecoveredMetadata.of(last, 1, List.of(1), 1).records());
         cluster.start(1, new Uuid(1, 2));

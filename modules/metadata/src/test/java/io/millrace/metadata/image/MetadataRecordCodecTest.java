@@ -163,6 +163,8 @@ class MetadataRecordCodecTest {
             Map.entry(new MetadataRecord.StoreClockSet(new StoreClock(3, 2, 1)), "1e0103060402"),
             Map.entry(new MetadataRecord.TopicFollowed(ID), "1f011001020304050607081112131415161718"),
             Map.entry(new MetadataRecord.RestoringSet(true), "20010101"),
+            Map.entry(new MetadataRecord.RecoveryIndexSet(3), "21010106"),
+            Map.entry(new MetadataRecord.BackupAwaited(ID, true), "2201110102030405060708111213141516171801"),
             Map.entry(
                     new DeadLetterSourcesSet(
                             ID,

@@ -37,6 +37,11 @@ record PlanText(RecoveryPlan plan) {
         if (unwritable > 0)
             lines.add("Partitions with too few replicas for acks=all, until the missing nodes return or are removed: "
                     + unwritable);
+        if (plan.recovered().remoteLogs().isRecovering()) {
+            lines.add("Tiered topics keep what the newest backup in the object store has,"
+                    + " and have no leaders until it is read.");
+            lines.add("If they get none, see the logs of the nodes, and: millrace storage status");
+        }
         return lines;
     }
 

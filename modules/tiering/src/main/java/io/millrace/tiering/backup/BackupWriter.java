@@ -69,10 +69,12 @@ final class BackupWriter {
     ///
     /// @return what the clock of the store may be advanced to
     Promise<StoreResult<StoreClock>> backUp(long wallMs) {
+        // the backups of the lost quorum may be all that names the newest objects
+        if (cluster.image().remoteLogs().isRecovering()) return Promise.completed(StoreResult.of(StoreClock.NONE));
         return StoreResult.then(stored.list(), all -> {
             var candidates = BackupKey.candidates(all, cluster.image().clusterId());
             var now = BackupKey.of(cluster.image(), wallMs, nodeId);
-            // This node is behind, or a recovery of the quorum has set the clock back. Its backup would not count.
+            // This node is behind, or a backup of a lost quorum has arrived late. Its backup would not count.
             if (!candidates.isEmpty()
                     && candidates.getFirst().clusterId().equals(now.clusterId())
                     && candidates.getFirst().hasNewerImageThan(now))

@@ -31,6 +31,7 @@ public final class Backups {
     private final SchemaLog schemaLog;
     private final BackupWriter writer;
     private final BackupFollower follower;
+    private final BackupAdoption adoption;
     private final BackupSchedule schedule;
     private final BackupDuty duty;
     private boolean isFailing;
@@ -48,6 +49,13 @@ public final class Backups {
         this.schemaLog = new SchemaLog(cluster, access::onFileThread);
         this.writer = new BackupWriter(stored, cluster, schemaLog, permissions, access.config(), context.nodeId());
         this.follower = new BackupFollower(stored, cluster, schemaLog, access::onFileThread, this::send);
+        this.adoption = new BackupAdoption(
+                stored,
+                cluster,
+                this::send,
+                failures -> access.after(access.backoffNs(failures)),
+                context.nodeId(),
+                access.config().isReadOnly());
         this.schedule =
                 new BackupSchedule(access::nowNs, access::after, access.config().tick(), this::run);
         this.duty = new BackupDuty(context.nodeId());
@@ -61,6 +69,7 @@ public final class Backups {
 
     /// Called after the loop has applied a new image.
     public void onMetadataUpdate(ClusterImage before) {
+        adoption.poll();
         var logs = access.image().remoteLogs();
         if (logs.clock().backupWallMs() != 0) backupWallMs = logs.clock().backupWallMs();
         duty.onClock(before.remoteLogs().clock(), logs.clock());

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.TieringConfig;
@@ -190,5 +191,16 @@ class BackupWriterTest {
         nowMs = 10_501;
         backUp(writer);
         assertTrue(store.objects.keySet().stream().allMatch(key -> key.startsWith("backups/ours/")));
+    }
+
+    @Test
+    void aRecoveredClusterLeavesTheBackupsOfTheLostQuorumAlone() {
+        backUp(writer);
+        var before = Set.copyOf(store.objects.keySet());
+        cluster.apply(new MetadataRecord.RecoveryIndexSet(1));
+
+        for (int i = 0; i < 10; i++) backUp(writer);
+
+        assertEquals(before, store.objects.keySet());
     }
 }

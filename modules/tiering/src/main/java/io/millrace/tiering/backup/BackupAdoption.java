@@ -1,0 +1,129 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.controller.AdoptedTopics;
+import io.millrace.metadata.controller.ControllerCommand;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.StoreCommand;
+import io.millrace.metadata.image.Node;
+import io.millrace.model.Promise;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads the newest backup after a recovery of the quorum, and gives the controller what is newer than its
+/// metadata; see [AdoptedTopics]. Every active node tries that until one succeeds. Writes nothing to the store.
+/// Belongs to one event loop.
+final class BackupAdoption {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackupAdoption.class);
+
+    private final StoredBackups stored;
+    private final ClusterClient cluster;
+    private final Function<ControllerCommand, Promise<ControllerResponse>> controller;
+    private final IntFunction<Promise<Boolean>> backoff;
+    private final int nodeId;
+    private final boolean isReadOnly;
+
+    /// Stays true after a success: a node starts again for each recovery.
+    private boolean isRunning;
+    private int failures;
+    private String reportedProblem = "";
+
+    /// @param backoff completes when it is time for the next attempt, after so many failures
+    BackupAdoption(
+            StoredBackups stored,
+            ClusterClient cluster,
+            Function<ControllerCommand, Promise<ControllerResponse>> controller,
+            IntFunction<Promise<Boolean>> backoff,
+            int nodeId,
+            boolean isReadOnly) {
+        this.stored = stored;
+        this.cluster = cluster;
+        this.controller = controller;
+        this.backoff = backoff;
+        this.nodeId = nodeId;
+        this.isReadOnly = isReadOnly;
+    }
+
+    /// Begins if the image asks for it.
+    void poll() {
+        var image = cluster.image();
+        if (isRunning || !image.remoteLogs().isRecovering()) return;
+        if (image.node(nodeId).filter(Node::isActive).isEmpty()) return;
+        isRunning = true;
+        var commands = isReadOnly ? onlyCompletion() : StoreResult.then(stored.contents(), this::findCommands);
+        StoreResult.then(commands, this::send).thenAccept(result -> {
+            if (!(result instanceof StoreResult.Failed<Boolean>(var failure))) return;
+            report(failure.message());
+            backoff.apply(++failures).thenAccept(_ -> {
+                isRunning = false;
+                poll();
+            });
+        });
+    }
+
+    private Promise<StoreResult<List<StoreCommand>>> findCommands(StoredBackups.Contents contents) {
+        var clusterId = cluster.image().clusterId();
+        if (!contents.owner().equals(clusterId))
+            return failed(
+                    contents.owner().isEmpty()
+                            ? "the store has no owner"
+                            : "the store belongs to cluster " + contents.owner());
+        var logs = cluster.image().remoteLogs();
+        var surviving = new BackupKey(clusterId, logs.clock().nowMs(), logs.recoveryIndex(), 0, nodeId);
+        var newer = contents.candidates().stream()
+                .filter(key -> key.clusterId().equals(clusterId) && key.hasNewerImageThan(surviving))
+                .toList();
+        if (newer.isEmpty()) {
+            LOG.info("the object store has no backup that is newer than the recovered metadata");
+            return onlyCompletion();
+        }
+        return StoreResult.then(stored.readNewest(newer), search -> {
+            var backup = search.backup();
+            if (search.needsNewerRelease()) return failed("only a newer release can read it");
+            if (backup == null) return failed("all newer backups are damaged: " + String.join("; ", search.damaged()));
+            for (var damaged : search.damaged()) LOG.warn("a backup is damaged: {}", damaged);
+            LOG.info(
+                    "the recovered metadata ends at index {}: tiered topics are taken from the backup of index {}",
+                    surviving.index(),
+                    backup.image().index());
+            var commands = new ArrayList<StoreCommand>(AdoptedTopics.commands(cluster.image(), backup.image()));
+            commands.add(new StoreCommand.CompleteRecovery(newer.getFirst().clockMs()));
+            return Promise.completed(StoreResult.of(commands));
+        });
+    }
+
+    private static Promise<StoreResult<List<StoreCommand>>> onlyCompletion() {
+        return Promise.completed(StoreResult.of(List.of(new StoreCommand.CompleteRecovery(0))));
+    }
+
+    private Promise<StoreResult<Boolean>> send(List<StoreCommand> commands) {
+        return Steps.forEach(
+                commands,
+                command -> controller
+                        .apply(command)
+                        .flatMap(response -> response instanceof ControllerResponse.Refused refused
+                                ? failed(refused.message())
+                                : Steps.done()));
+    }
+
+    private void report(String problem) {
+        if (!problem.equals(reportedProblem))
+            LOG.error(
+                    "the recovered cluster cannot use the newest backup in its object store: {}. Until it can, tiered"
+                            + " topics have no leaders, and nothing is deleted in the store. If the store is gone for"
+                            + " good, set remote.storage.enable=false and remote.log.delete.on.disable=true for them",
+                    problem);
+        reportedProblem = problem;
+    }
+
+    private static <T> Promise<StoreResult<T>> failed(String reason) {
+        return Promise.completed(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, reason));
+    }
+}
