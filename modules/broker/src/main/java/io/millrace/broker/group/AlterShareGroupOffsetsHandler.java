@@ -4,6 +4,8 @@ import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.state.GroupResponse.Done;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
+import io.millrace.coordinator.sharestate.OffsetSet;
+import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore;
@@ -11,7 +13,9 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -117,6 +121,27 @@ public final class AlterShareGroupOffsetsHandler
     private Promise<Errors> reset(
             RequestContext context, String group, Uuid topicId, AlterShareGroupOffsetsRequestPartition partition) {
         var id = new SharePartition(group, topicId, partition.partitionIndex());
-        return states.reset(context.shard(), id, partition.startOffset());
+        long skippedEnd = Math.min(SkippedEndField.read(partition), partition.startOffset());
+        return states.reset(context.shard(), id, partition.startOffset())
+                .flatMap(code -> code == Errors.NONE && skippedEnd > 0
+                        ? markSkipped(context, id, skippedEnd)
+                        : Promise.completed(code));
+    }
+
+    /// A reset forgets which records the group has skipped, but a restore must not.
+    private Promise<Errors> markSkipped(RequestContext context, SharePartition id, long skippedEnd) {
+        return states.summaries(context.shard(), List.of(id)).flatMap(results -> {
+            if (!(results.get(id) instanceof ShareStateStore.SummaryResult.Found state))
+                return Promise.completed(Errors.COORDINATOR_NOT_AVAILABLE);
+            var progress = new Progress(OffsetSet.EMPTY, skippedEnd);
+            var change = new ShareStateStore.Change(
+                    state.epoch(),
+                    state.leaderEpoch(),
+                    state.startOffset(),
+                    state.completeCount(),
+                    List.of(),
+                    progress);
+            return states.write(context.shard(), id, change);
+        });
     }
 }

@@ -13,6 +13,7 @@ import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -165,7 +166,7 @@ public final class DescribeShareGroupOffsetsHandler
         boolean isCounted = state.completeCount() != ShareState.UNKNOWN_COUNT;
         // a new leader may not know yet how far the partition was committed
         long remaining = Math.max(0, end.offset() - state.startOffset() - state.completeCount());
-        partition
+        SkippedEndField.with(state.skippedEnd(), partition)
                 .setStartOffset(state.startOffset())
                 .setLeaderEpoch(state.leaderEpoch())
                 .setLag(isCounted ? remaining : UNKNOWN_LAG);

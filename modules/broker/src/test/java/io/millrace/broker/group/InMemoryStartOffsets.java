@@ -13,6 +13,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class InMemoryStartOffsets implements ShareStateStore {
 
     final Map<SharePartition, Long> starts = new HashMap<>();
+    private final Map<SharePartition, Long> skippedEnds = new HashMap<>();
     /// The error for every request; `NONE` to handle them.
     Errors refusal = Errors.NONE;
 
@@ -29,7 +30,8 @@ final class InMemoryStartOffsets implements ShareStateStore {
 
     @Override
     public Promise<Errors> write(Shard caller, SharePartition partition, Change change) {
-        throw new UnsupportedOperationException("only for leaders of partitions");
+        if (refusal == Errors.NONE) skippedEnds.put(partition, change.progress().skippedEnd());
+        return Promise.completed(refusal);
     }
 
     @Override
@@ -39,7 +41,12 @@ final class InMemoryStartOffsets implements ShareStateStore {
             results.put(
                     partition,
                     refusal == Errors.NONE
-                            ? new SummaryResult.Found(starts.getOrDefault(partition, -1L), 6, 3)
+                            ? new SummaryResult.Found(
+                                    starts.getOrDefault(partition, -1L),
+                                    6,
+                                    3,
+                                    skippedEnds.getOrDefault(partition, 0L),
+                                    0)
                             : new SummaryResult.Refused(refusal));
         return Promise.completed(results);
     }

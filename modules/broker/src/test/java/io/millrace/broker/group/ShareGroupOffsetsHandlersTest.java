@@ -16,6 +16,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.request.ApiHandler;
+import io.millrace.wire.SkippedEndField;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,10 +86,14 @@ class ShareGroupOffsetsHandlersTest {
     }
 
     private short alter(int partition, long offset) {
+        return alter(partition, offset, 0);
+    }
+
+    private short alter(int partition, long offset, long skippedEnd) {
         var topics = new AlterShareGroupOffsetsRequestTopicCollection();
         topics.add(new AlterShareGroupOffsetsRequestTopic()
                 .setTopicName(topic)
-                .setPartitions(List.of(new AlterShareGroupOffsetsRequestPartition()
+                .setPartitions(List.of(SkippedEndField.with(skippedEnd, new AlterShareGroupOffsetsRequestPartition())
                         .setPartitionIndex(partition)
                         .setStartOffset(offset))));
         var request = new AlterShareGroupOffsetsRequestData().setGroupId("g").setTopics(topics);
@@ -124,6 +129,15 @@ class ShareGroupOffsetsHandlersTest {
         assertEquals(Map.of(), describe(null));
         assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), delete("orders"));
         assertEquals(Errors.UNKNOWN_TOPIC_OR_PARTITION.code(), delete("nope"));
+    }
+
+    @Test
+    void whatAGroupHasSkippedIsSetAndDescribed() {
+        assertEquals(Errors.NONE.code(), alter(0, 40));
+        assertEquals(Errors.NONE.code(), alter(1, 40, 30));
+        assertEquals(
+                List.of(0L, 30L),
+                describe(null).values().stream().map(SkippedEndField::read).toList());
     }
 
     /// Its offsets are its own, and those of the source stay.

@@ -117,7 +117,7 @@ final class InMemoryShareStates implements ShareStateStore {
                             state.startOffset(),
                             state.leaderEpoch(),
                             state.completeCount(),
-                            state.progress().skippedEnd() > 0,
+                            state.progress().skippedEnd(),
                             state.epoch()));
         }
         return Promise.completed(summaries);

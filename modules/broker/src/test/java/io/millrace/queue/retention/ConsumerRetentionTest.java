@@ -20,6 +20,7 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
+import io.millrace.metadata.image.MetadataRecord.RestoringSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.PartitionState;
@@ -106,7 +107,7 @@ class ConsumerRetentionTest {
                 Shard caller, Collection<SharePartition> partitions) {
             var results = new HashMap<SharePartition, SummaryResult>();
             for (var partition : partitions)
-                results.put(partition, new SummaryResult.Found(shareStart, 0, 0, hasSkipped, 0));
+                results.put(partition, new SummaryResult.Found(shareStart, 0, 0, hasSkipped ? shareStart : 0, 0));
             return Promise.completed(results);
         }
 
@@ -210,6 +211,17 @@ class ConsumerRetentionTest {
         commit("billing", 0, 3);
         assertEquals(2, start(), "audit has consumed nothing of partition 0");
         assertEquals(List.of(-1L, 1L), List.of(held("billing"), held("audit")));
+    }
+
+    @Test
+    void nothingIsDeletedUntilARestoreHasBroughtAllGroupsBack() {
+        createOrders("*");
+        fixture.applyRecords(new RestoringSet(true));
+        commit("billing", 0, 3);
+        assertEquals(0, start());
+        commit("audit", 0, 1);
+        fixture.applyRecords(new RestoringSet(false));
+        assertEquals(1, start());
     }
 
     /// The group has passed all records, but nobody has got those that the view hides.

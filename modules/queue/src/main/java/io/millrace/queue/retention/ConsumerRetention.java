@@ -102,6 +102,11 @@ public final class ConsumerRetention {
             gauges.update(Map.of());
             return;
         }
+        // the slowest group may not be back yet
+        if (shard.image().remoteLogs().isRestoring()) {
+            scheduleRound();
+            return;
+        }
         var coordinators = shard.image()
                 .topic(TopicNameRules.CONSUMER_OFFSETS)
                 .map(offsets -> offsets.partitions())

@@ -32,14 +32,18 @@ public interface ShareStateStore {
         /// @param startOffset   [ShareState#UNKNOWN_OFFSET] also if the group has no state
         /// @param leaderEpoch   see [ShareState#leaderEpoch]
         /// @param completeCount see [ShareState#completeCount]
-        /// @param hasSkipped    whether records may still exist that are older than the group, and that it
-        ///                      never got
+        /// @param skippedEnd    see [Progress#skippedEnd]
         /// @param epoch         see [ShareState#epoch]
-        record Found(long startOffset, int leaderEpoch, int completeCount, boolean hasSkipped, int epoch)
+        record Found(long startOffset, int leaderEpoch, int completeCount, long skippedEnd, int epoch)
                 implements SummaryResult {
             /// Of a group that has skipped nothing.
             public Found(long startOffset, int leaderEpoch, int completeCount) {
-                this(startOffset, leaderEpoch, completeCount, false, 0);
+                this(startOffset, leaderEpoch, completeCount, 0, 0);
+            }
+
+            /// Whether records may still exist that are older than the group, and that it never got.
+            public boolean hasSkipped() {
+                return skippedEnd > 0;
             }
         }
 

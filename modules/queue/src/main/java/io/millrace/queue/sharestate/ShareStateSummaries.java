@@ -123,8 +123,7 @@ final class ShareStateSummaries {
                                     result.leaderEpoch(),
                                     result.deliveryCompleteCount(),
                                     ProgressFields.progress(ProgressFields.in(result))
-                                                    .skippedEnd()
-                                            > 0,
+                                            .skippedEnd(),
                                     result.stateEpoch()));
                 else onError(partition, code, unanswered);
             }
