@@ -180,7 +180,7 @@ final class NodeServer implements AutoCloseable {
         var monitoring = resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
         var restore = resources.push(Restore.prepare(
                 initialConfig.dataDir(),
-                initialConfig.values(),
+                ConfigValues.of(initialConfig.layers().startup()),
                 restoreOptions,
                 joinOptions.memberAddress().isPresent(),
                 clock,

@@ -88,6 +88,13 @@ public final class RedriveProgress {
         else ranges.put(from, to);
     }
 
+    /// Forgets the offsets from `end` on, because their records are lost and other dead letters will get them.
+    public void truncate(long end) {
+        next = Math.min(next, end);
+        ranges.tailMap(end).clear();
+        ranges.replaceAll((_, rangeEnd) -> Math.min(rangeEnd, end));
+    }
+
     /// The offset to commit.
     public long offset() {
         return next;

@@ -53,7 +53,13 @@ final class BackupSource implements AutoCloseable {
         /// A read-only cluster has its own groups.
         Found withoutGroups() {
             return new Found(
-                    new Backup(backup.image(), backup.wallMs(), backup.intervalMs(), List.of(), backup.schemas()),
+                    new Backup(
+                            backup.image(),
+                            backup.wallMs(),
+                            backup.intervalMs(),
+                            List.of(),
+                            backup.schemas(),
+                            backup.topicDefaults()),
                     contents,
                     damaged);
         }

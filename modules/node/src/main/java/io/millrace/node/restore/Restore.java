@@ -45,7 +45,7 @@ public final class Restore implements AutoCloseable {
     /// Null unless this start has to create the metadata.
     private @Nullable Prepared prepared;
 
-    private record Prepared(BackupSource source, Backup backup, String report) {}
+    private record Prepared(BackupSource source, Backup backup, RestoredDefaults defaults, String report) {}
 
     private Restore(Path dataDir, boolean isReadOnly, Pause pause) {
         this.dataDir = dataDir;
@@ -56,7 +56,7 @@ public final class Restore implements AutoCloseable {
 
     /// Called before anything is written to the data directory.
     ///
-    /// @param settings  of the node; they name an object store if a restore is requested
+    /// @param settings  that the node was started with; they name an object store if a restore is requested
     /// @param isJoining whether the node was started with `--join`. Then its cluster has the metadata
     public static Restore prepare(
             Path dataDir, ConfigValues settings, RestoreOptions options, boolean isJoining, Clock clock, Pause pause)
@@ -70,7 +70,7 @@ public final class Restore implements AutoCloseable {
         var store = ObjectStores.open(ObjectStoreSettings.url(settings).orElseThrow(), settings, () -> false);
         var source = new BackupSource(store, clock, pause);
         try {
-            restore.inspect(source, options);
+            restore.inspect(source, settings, options);
         } catch (IOException e) {
             throw DataDirSetup.startupException(dataDir, e);
         } finally {
@@ -79,7 +79,7 @@ public final class Restore implements AutoCloseable {
         return restore;
     }
 
-    private void inspect(BackupSource source, RestoreOptions options)
+    private void inspect(BackupSource source, ConfigValues settings, RestoreOptions options)
             throws StartupException, IOException, InterruptedException {
         DataDirSetup.refuseOtherData(dataDir);
         var clusterId = LogDirectory.identity(dataDir, new LocalDisk())
@@ -100,7 +100,8 @@ public final class Restore implements AutoCloseable {
         if (!isReadOnly && !owner.equals(clusterId) && !owner.equals(options.takeOver())) source.requireSilence(found);
         var report = new RestoreReport(
                 source.location(), found, source.newestTimestamps(found.backup().image()), isReadOnly);
-        prepared = new Prepared(source, found.backup(), report.text());
+        var defaults = new RestoredDefaults(found.backup(), settings);
+        prepared = new Prepared(source, found.backup(), defaults, report.text() + defaults.report());
     }
 
     /// The node may also belong to the cluster that owns the store. A store that is down does not stop its start.
@@ -129,7 +130,7 @@ public final class Restore implements AutoCloseable {
             files.begin(begun.backup(), begun.report());
             if (!isReadOnly) begun.source().takeOver(identity.clusterId());
             files.createLog(
-                    RestoredMetadata.of(begun.backup().image(), identity.clusterId(), identity.nodeId(), isReadOnly),
+                    RestoredMetadata.of(begun.defaults().image(), identity.clusterId(), identity.nodeId(), isReadOnly),
                     identity.nodeId());
         } catch (IOException e) {
             throw DataDirSetup.startupException(dataDir, e);

@@ -11,6 +11,7 @@ import io.millrace.config.ConfigValues;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
@@ -44,8 +45,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The steps of a restore before the node has event loops, with a folder as the store.
 class RestoreTest {
@@ -62,6 +66,7 @@ class RestoreTest {
     private Duration waited = Duration.ZERO;
     private Runnable whileWaiting = () -> {};
     private long backups;
+    private @Nullable Map<String, String> topicDefaults = Map.of();
 
     RestoreTest(@TempDir Path temp) throws IOException {
         store = Files.createDirectory(temp.resolve("store"));
@@ -75,7 +80,8 @@ class RestoreTest {
                 new TopicCreated(ORDERS, "orders"),
                 new PartitionCreated(ORDERS, 0, PartitionState.ofReplicas(List.of(1, 2)))));
         records.addAll(List.of(more));
-        var backup = new Backup(ClusterImage.EMPTY.after(records, 1), wallMs, 30_000, List.of(), SchemaRecords.NONE);
+        var backup = new Backup(
+                ClusterImage.EMPTY.after(records, 1), wallMs, 30_000, List.of(), SchemaRecords.NONE, topicDefaults);
         Files.createDirectories(store.resolve("backups/lost"));
         Files.writeString(store.resolve("cluster"), "lost\n");
         return Files.write(
@@ -248,5 +254,34 @@ class RestoreTest {
                         "  orders-1: no records, continues at offset 0",
                         "  no records in the store (not tiered, or nothing uploaded): logs"),
                 report().lines().toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"false", "true"})
+    void topicsKeepTheDefaultsOfTheOldNodesUnlessTheOperatorSetsThem(String isReadOnly) throws Exception {
+        topicDefaults =
+                Map.of("retention.ms", "-1", "cleanup.policy", "compact", "segment.ms", "5", "retention.bytes", "7");
+        backUp(0, new MetadataRecord.ConfigSet(ConfigResource.ALL_BROKERS, "log.retention.bytes", "9"));
+        settings.putAll(Map.of("log.roll.hours", "2", "object.store.read.only", isReadOnly));
+
+        restore(REQUESTED);
+
+        var image = OfflineMetadataLog.read(new RatisLogFiles(dataDir.resolve("metadata"), "new"))
+                .image();
+        assertEquals(
+                Map.of("log.retention.ms", "-1", "log.cleanup.policy", "compact", "log.retention.bytes", "9"),
+                image.config(ConfigResource.ALL_BROKERS));
+        assertTrue(report().contains("of the cluster: log.cleanup.policy=compact, log.retention.ms=-1\n"), report());
+        assertTrue(report().contains("as all others must: log.roll.ms=5\n"), report());
+    }
+
+    @Test
+    void theReportWarnsOfABackupWithoutDefaults() throws Exception {
+        topicDefaults = null;
+        backUp(0);
+
+        restore(REQUESTED);
+
+        assertTrue(report().contains("WARNING: this backup lacks the old nodes' defaults"), report());
     }
 }

@@ -1,21 +1,34 @@
 package io.millrace.tiering.backup;
 
+import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// What a restore needs besides the objects of partitions.
 ///
-/// @param image      the metadata, which names the manifests of all partitions
-/// @param wallMs     when the backup was taken
-/// @param intervalMs the time between backups, at most, while their cluster and the store work
-/// @param groups     in the order of their names; without groups that have no offsets
+/// @param image         the metadata, which names the manifests of all partitions
+/// @param wallMs        when the backup was taken
+/// @param intervalMs    the time between backups, at most, while their cluster and the store work
+/// @param groups        in the order of their names; without groups that have no offsets
+/// @param topicDefaults what topics inherit on the node that took the backup, by the names of topic settings. Has
+///                      only what is configured; null in a backup of format 1
 public record Backup(
-        ClusterImage image, long wallMs, long intervalMs, List<GroupOffsets> groups, SchemaRecords schemas) {
+        ClusterImage image,
+        long wallMs,
+        long intervalMs,
+        List<GroupOffsets> groups,
+        SchemaRecords schemas,
+        @Nullable Map<String, String> topicDefaults) {
 
     public Backup {
         groups = List.copyOf(groups);
+        if (topicDefaults != null) topicDefaults = Collections.unmodifiableMap(new TreeMap<>(topicDefaults));
     }
 
     /// The offsets with which groups continue after a restore.
@@ -35,11 +48,24 @@ public record Backup(
             if (image.readableTopic(id.topicId())
                     .flatMap(topic -> topic.partition(id.index()))
                     .isEmpty()) continue;
-            long end = image.remoteLogs()
-                    .of(new PartitionId(image.sourceId(id.topicId()), id.index()))
-                    .endOffset();
-            offsets.add(new GroupOffsets.Entry(id, Math.min(entry.offset(), end), entry.metadata()));
+            var log = image.remoteLogs().of(new PartitionId(image.sourceId(id.topicId()), id.index()));
+            long end = log.endOffset();
+            long skippedEnd = Math.min(entry.skippedEnd(), end);
+            offsets.add(new GroupOffsets.Entry(
+                    id,
+                    Math.min(entry.offset(), end),
+                    restoredMetadata(group.group(), entry, end),
+                    skippedEnd > log.startOffset() ? skippedEnd : 0));
         }
         return new GroupOffsets(group.group(), group.isShareGroup(), offsets);
+    }
+
+    /// The metadata of a redrive has further offsets. That of other groups means nothing to the cluster.
+    private String restoredMetadata(String group, GroupOffsets.Entry entry, long end) {
+        var topic = image.readableTopic(entry.partition().topicId()).orElseThrow();
+        if (!group.equals(RedriveProgress.groupOf(topic.name()))) return entry.metadata();
+        var progress = RedriveProgress.of(entry.offset(), entry.metadata());
+        progress.truncate(end);
+        return progress.metadata();
     }
 }

@@ -11,6 +11,9 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -26,13 +29,15 @@ import java.util.zip.InflaterInputStream;
 /// | rest | the fields of the [Backup], compressed with zlib |
 ///
 /// The checksum covers the version, so that damage is not taken for the work of a newer release.
+/// Version 1 lacks the defaults of topics, and what share groups have skipped.
 public final class BackupCodec {
 
     /// The largest backup that is written or read, before and after compression.
     static final int MAX_BYTES = 1 << 30;
 
     private static final int MAGIC = 0x4d52424b;
-    private static final int VERSION = 1;
+    private static final int FIRST_VERSION = 1;
+    private static final int VERSION = 2;
     private static final int CRC_POSITION = 4;
     private static final int VERSION_POSITION = 8;
     private static final int HEADER_BYTES = 12;
@@ -75,6 +80,12 @@ public final class BackupCodec {
         out.uuid(backup.schemas().topic());
         out.number(backup.schemas().endOffset());
         out.list(backup.schemas().records(), record -> write(record, out));
+        out.optional(
+                backup.topicDefaults(),
+                defaults -> out.list(List.copyOf(defaults.entrySet()), setting -> {
+                    out.text(setting.getKey());
+                    out.text(setting.getValue());
+                }));
         return out.toBytes();
     }
 
@@ -86,6 +97,7 @@ public final class BackupCodec {
             out.count(entry.partition().index());
             out.number(entry.offset());
             out.text(entry.metadata());
+            out.number(entry.skippedEnd());
         });
     }
 
@@ -104,11 +116,12 @@ public final class BackupCodec {
         var bytes = stored.slice();
         if (bytes.limit() < HEADER_BYTES || bytes.getInt(0) != MAGIC) return new Decoded.Damaged("it is not a backup");
         if (bytes.getInt(CRC_POSITION) != checksum(bytes)) return new Decoded.Damaged("its checksum is wrong");
-        if (bytes.getInt(VERSION_POSITION) != VERSION) return new Decoded.Newer();
+        int version = bytes.getInt(VERSION_POSITION);
+        if (version < FIRST_VERSION || version > VERSION) return new Decoded.Newer();
         var compressed = new byte[bytes.limit() - HEADER_BYTES];
         bytes.get(HEADER_BYTES, compressed);
         try (var fields = new InflaterInputStream(new ByteArrayInputStream(compressed))) {
-            return new Decoded.Valid(backup(new FieldReader(ByteBuffer.wrap(fields.readNBytes(MAX_BYTES)))));
+            return new Decoded.Valid(backup(new FieldReader(ByteBuffer.wrap(fields.readNBytes(MAX_BYTES))), version));
         } catch (UnreadableRecordException e) {
             return e.isOfNewerRelease() ? new Decoded.Newer() : new Decoded.Damaged(String.valueOf(e.getMessage()));
         } catch (IOException | IllegalArgumentException e) {
@@ -116,19 +129,39 @@ public final class BackupCodec {
         }
     }
 
-    private static Backup backup(FieldReader in) {
+    private static Backup backup(FieldReader in, int version) {
         long index = in.longNumber();
         var image = ClusterImage.EMPTY.after(MetadataRecordCodec.decode(in.bytes()), index);
         return new Backup(
                 image,
                 in.longNumber(),
                 in.longNumber(),
-                in.list(() -> new GroupOffsets(in.text(), in.flag(), in.list(() -> entry(in)))),
-                new SchemaRecords(in.uuid(), in.longNumber(), in.list(() -> record(in))));
+                in.list(() -> group(in, version)),
+                new SchemaRecords(in.uuid(), in.longNumber(), in.list(() -> record(in))),
+                version == FIRST_VERSION ? null : in.optional(() -> settings(in)));
     }
 
-    private static GroupOffsets.Entry entry(FieldReader in) {
-        return new GroupOffsets.Entry(new PartitionId(in.uuid(), in.unsignedNumber()), in.longNumber(), in.text());
+    private static Map<String, String> settings(FieldReader in) {
+        var settings = new TreeMap<String, String>();
+        for (var setting : in.list(() -> Map.entry(in.text(), in.text())))
+            settings.put(setting.getKey(), setting.getValue());
+        return settings;
+    }
+
+    private static GroupOffsets group(FieldReader in, int version) {
+        var name = in.text();
+        boolean isShareGroup = in.flag();
+        return new GroupOffsets(name, isShareGroup, in.list(() -> entry(in, version, isShareGroup)));
+    }
+
+    private static GroupOffsets.Entry entry(FieldReader in, int version, boolean isShareGroup) {
+        var partition = new PartitionId(in.uuid(), in.unsignedNumber());
+        long offset = in.longNumber();
+        var metadata = in.text();
+        // the group may have skipped any earlier record, so none counts as consumed
+        if (version == FIRST_VERSION)
+            return new GroupOffsets.Entry(partition, offset, metadata, isShareGroup ? offset : 0);
+        return new GroupOffsets.Entry(partition, offset, metadata, in.longNumber());
     }
 
     /// A copy, so that it does not keep the whole backup in memory.

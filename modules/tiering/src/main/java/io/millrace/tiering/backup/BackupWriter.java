@@ -134,7 +134,8 @@ final class BackupWriter {
         var key = BackupKey.of(image, wallMs, nodeId);
         // under the same key, a failure would damage or delete a good backup
         if (key.equals(lastKey) || existing.contains(key)) return Promise.completed(StoreResult.of(StoreClock.NONE));
-        var backup = new Backup(image, wallMs, config.tick().toMillis(), parts.groups(), parts.schemas());
+        var backup = new Backup(
+                image, wallMs, config.tick().toMillis(), parts.groups(), parts.schemas(), cluster.topicDefaults());
         return stored.write(key, backup, permissions.mayWrite()).flatMap(result -> {
             boolean isWritten = result instanceof StoreResult.Success<Boolean>;
             if (isWritten) {

@@ -6,6 +6,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.request.coordinator.CoordinatorLocation;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -16,6 +17,9 @@ interface ClusterClient {
 
     /// The current metadata.
     ClusterImage image();
+
+    /// See [Backup#topicDefaults].
+    Map<String, String> topicDefaults();
 
     /// Empty if the node does not respond in time.
     <R extends ApiMessage> Promise<Optional<R>> send(

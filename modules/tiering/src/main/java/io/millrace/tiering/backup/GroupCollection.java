@@ -5,6 +5,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -186,7 +187,7 @@ final class GroupCollection {
             for (var partition : topic.partitions()) {
                 var id = new PartitionId(topic.topicId(), partition.partitionIndex());
                 var entry = partition.startOffset() >= 0
-                        ? new GroupOffsets.Entry(id, partition.startOffset(), "")
+                        ? new GroupOffsets.Entry(id, partition.startOffset(), "", SkippedEndField.read(partition))
                         : before.get(id);
                 if (entry != null) offsets.add(entry);
             }

@@ -3,6 +3,7 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.request.ConcurrencyLimiter;
+import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -101,7 +102,7 @@ final class GroupRestore {
                     .setTopicName(image.readableTopic(id).orElseThrow().name());
             for (var entry : offsets)
                 topic.partitions()
-                        .add(new AlterShareGroupOffsetsRequestPartition()
+                        .add(SkippedEndField.with(entry.skippedEnd(), new AlterShareGroupOffsetsRequestPartition())
                                 .setPartitionIndex(entry.partition().index())
                                 .setStartOffset(entry.offset()));
             request.topics().add(topic);

@@ -1,5 +1,6 @@
 package io.millrace.tiering.backup;
 
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -10,7 +11,9 @@ import io.millrace.rpc.BrokerClient;
 import io.millrace.tiering.access.StoreAccess;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -40,6 +43,15 @@ final class NodeClient implements ClusterClient {
     @Override
     public ClusterImage image() {
         return access.image();
+    }
+
+    /// No topic has an empty name, so all values are inherited. Tiering is on by default wherever a store is.
+    @Override
+    public Map<String, String> topicDefaults() {
+        var defaults =
+                new TreeMap<>(access.context().topicValues().apply(image(), "").texts());
+        defaults.remove(TopicSettings.REMOTE_STORAGE.name(), "true");
+        return defaults;
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
+import io.millrace.wire.SkippedEndField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
@@ -65,6 +68,10 @@ final class BackedUpCluster implements ClusterClient {
     final Set<String> loading = new HashSet<>();
 
     final List<LogRecord> schemaLog = new ArrayList<>();
+
+    /// Of all share groups.
+    long skippedEnd;
+
     boolean isDown;
     int fetches;
 
@@ -104,6 +111,11 @@ final class BackedUpCluster implements ClusterClient {
     }
 
     @Override
+    public Map<String, String> topicDefaults() {
+        return Map.of("retention.ms", "-1");
+    }
+
+    @Override
     public <R extends ApiMessage> Promise<Optional<R>> send(
             int node, ApiKeys api, int version, ApiMessage request, Class<R> type) {
         if (isDown) return Promise.completed(Optional.empty());
@@ -120,6 +132,7 @@ final class BackedUpCluster implements ClusterClient {
                                 .setGroups(describe.groups().stream()
                                         .map(group -> started(group.groupId()))
                                         .toList());
+                    case AlterShareGroupOffsetsRequestData alter -> alter(alter);
                     case ListOffsetsRequestData list ->
                         listOffset(
                                 list.topics().getFirst().partitions().getFirst().timestamp());
@@ -157,10 +170,17 @@ final class BackedUpCluster implements ClusterClient {
         var group = new DescribeShareGroupOffsetsResponseGroup().setGroupId(name);
         var offset = offsets.get(name);
         if (offset == null) return group.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code());
-        var partition = new DescribeShareGroupOffsetsResponsePartition().setStartOffset(offset);
+        var partition = SkippedEndField.with(skippedEnd, new DescribeShareGroupOffsetsResponsePartition())
+                .setStartOffset(offset);
         return group.setTopics(List.of(new DescribeShareGroupOffsetsResponseTopic()
                 .setTopicId(ORDERS.topicId())
                 .setPartitions(List.of(partition))));
+    }
+
+    private AlterShareGroupOffsetsResponseData alter(AlterShareGroupOffsetsRequestData request) {
+        skippedEnd = SkippedEndField.read(
+                request.topics().iterator().next().partitions().getFirst());
+        return new AlterShareGroupOffsetsResponseData();
     }
 
     private ListOffsetsResponseData listOffset(long timestamp) {

@@ -17,6 +17,7 @@ import io.millrace.tiering.access.ObjectKeys;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -55,7 +56,7 @@ class BackupAdoptionTest {
     }
 
     private byte[] backUp(ClusterImage image) throws IOException {
-        var bytes = BackupCodec.encode(new Backup(image, 1, 1, List.of(), SchemaRecords.NONE));
+        var bytes = BackupCodec.encode(new Backup(image, 1, 1, List.of(), SchemaRecords.NONE, Map.of()));
         store.objects.put(BackupKey.of(image, 1, 2).toString(), bytes);
         return bytes;
     }

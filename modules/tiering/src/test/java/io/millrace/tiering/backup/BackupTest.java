@@ -5,11 +5,16 @@ import static io.millrace.tiering.backup.BackedUpCluster.schema;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.metadata.image.ObjectRef;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.TopicView;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.LogRecord;
@@ -18,10 +23,14 @@ import io.millrace.tiering.backup.BackupCodec.Decoded;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class BackupTest {
 
@@ -34,7 +43,8 @@ class BackupTest {
                 5,
                 6,
                 List.of(groups),
-                new SchemaRecords(BackedUpCluster.SCHEMAS, 2, List.of(schema("a", "1"), withHeader)));
+                new SchemaRecords(BackedUpCluster.SCHEMAS, 2, List.of(schema("a", "1"), withHeader)),
+                cluster.topicDefaults());
     }
 
     private static Decoded decode(byte[] bytes) {
@@ -51,7 +61,14 @@ class BackupTest {
 
         assertEquals(written.image().records(), read.image().records());
         assertEquals(
-                written, new Backup(written.image(), read.wallMs(), read.intervalMs(), read.groups(), read.schemas()));
+                written,
+                new Backup(
+                        written.image(),
+                        read.wallMs(),
+                        read.intervalMs(),
+                        read.groups(),
+                        read.schemas(),
+                        read.topicDefaults()));
     }
 
     @Test
@@ -67,7 +84,7 @@ class BackupTest {
 
     @Test
     void aNewerFormatOrFeatureLevelIsNotDamage() throws IOException {
-        var bytes = ByteBuffer.wrap(BackupCodec.encode(backup())).putInt(8, 2);
+        var bytes = ByteBuffer.wrap(BackupCodec.encode(backup())).putInt(8, 3);
         var crc = new CRC32C();
         crc.update(bytes.slice(8, bytes.limit() - 8));
         assertEquals(
@@ -105,6 +122,65 @@ class BackupTest {
                         at("of-view", view.id(), 10),
                         at("not-tiered", BackedUpCluster.SCHEMAS, 0)),
                 restored);
+    }
+
+    /// The store has these offsets of `orders`.
+    private void upload(long first, long end) {
+        var objects = new ManifestSummary(
+                new ObjectRef(new ObjectId(0, 1), 9, 9),
+                new OffsetRange(first, end),
+                0,
+                1,
+                1,
+                new ManifestSummary.Oldest(end, 1, 1),
+                new ManifestSummary.Compaction(0, 1, 1, 1));
+        cluster.apply(new MetadataRecord.RemoteLogSet(BackedUpCluster.ORDERS, new RemoteLog(1, first, objects)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "2, 0", "5, 5", "12, 10"})
+    void whatAShareGroupHasSkippedComesBackAsFarAsTheRecordsDo(long skippedEnd, long expected) throws IOException {
+        upload(2, 10);
+        cluster.offsets.put("share", 15L);
+        cluster.skippedEnd = skippedEnd;
+        var group = GroupCollection.collect(cluster, List.of()).value().groups().getFirst();
+        var read = ((Decoded.Valid) decode(BackupCodec.encode(backup(group)))).backup();
+        var restored = new BackedUpCluster("new");
+
+        assertEquals(
+                Map.of(), GroupRestore.write(restored, read.restoredGroups()).value());
+
+        assertEquals(expected, restored.skippedEnd);
+    }
+
+    /// Done are the offsets before 4, and 6, 7 and 9.
+    @ParameterizedTest
+    @CsvSource({"3, ''", "4, ''", "6, ''", "7, 2.1", "9, 2.2", "10, 2.2.1.1"})
+    void noOffsetBeyondTheRestoredEndCountsAsRedriven(long end, String expected) {
+        upload(0, end);
+        var offsets = List.of(new GroupOffsets.Entry(BackedUpCluster.ORDERS, 4, "2.2.1.1"));
+
+        var restored = backup(
+                        new GroupOffsets("orders.redrive", false, offsets), new GroupOffsets("other", false, offsets))
+                .restoredGroups();
+
+        assertEquals(
+                List.of(expected, "2.2.1.1"),
+                restored.stream()
+                        .map(group -> group.offsets().getFirst().metadata())
+                        .toList());
+    }
+
+    @Test
+    void aBackupOfTheFirstFormatIsRead() {
+        var bytes = Base64.getDecoder()
+                .decode("TVJCSxrUQssAAAABeAFjYmNkZGRiTObiYWJPyszJycxLZ2BkgAAEzcHAWpyRWJTKiBCCKWGDKkamAFDgBZ8=");
+
+        var read = ((Decoded.Valid) decode(bytes)).backup();
+
+        var allSkipped = new GroupOffsets.Entry(BackedUpCluster.ORDERS, 3, "", 3);
+        assertEquals(List.of(group("billing", 4), new GroupOffsets("share", true, List.of(allSkipped))), read.groups());
+        assertNull(read.topicDefaults());
     }
 
     private static GroupOffsets at(String group, Uuid topic, long offset) {

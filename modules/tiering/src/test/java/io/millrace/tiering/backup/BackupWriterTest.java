@@ -73,6 +73,7 @@ class BackupWriterTest {
         assertEquals(StoreResult.of(new StoreClock(0, 1, 1_001)), backUp(writer));
 
         assertEquals(cluster.image().hash(), newest().image().hash());
+        assertEquals(cluster.topicDefaults(), newest().topicDefaults());
         assertEquals(List.of(group("billing", 5), group("share-workers", 3)), newest().groups());
         assertEquals(
                 List.of(schema("b", "2"), schema("a", null)), newest().schemas().records());
