@@ -25,8 +25,10 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -38,6 +40,8 @@ import java.util.function.Predicate;
 public final class AdoptedTopics {
 
     private static final String TIERING = TopicSettings.REMOTE_STORAGE.name();
+    private static final List<String> RETENTION = List.of(
+            TopicSettings.RETENTION.name(), TopicSettings.RETENTION_BYTES.name(), TopicSettings.CLEANUP_POLICY.name());
 
     private final ClusterImage image;
     private final ClusterImage backup;
@@ -59,8 +63,7 @@ public final class AdoptedTopics {
         var commands = new ArrayList<AdoptTopics>();
         var batch = new ArrayList<>(defaults);
         for (var id : image.remoteLogs().awaitingBackup()) if (backup.wasDeleted(id)) batch.add(new TopicTombstone(id));
-        for (var topic : FollowedTopics.byName(backup)) {
-            if (!backup.remoteLogs().topics().contains(topic.id())) continue;
+        for (var topic : topicsToSend(image, backup)) {
             if (batch.size() >= FollowedTopics.RECORDS_PER_COMMAND) {
                 commands.add(new AdoptTopics(batch));
                 batch = new ArrayList<>(defaults);
@@ -69,6 +72,16 @@ public final class AdoptedTopics {
         }
         commands.add(new AdoptTopics(batch));
         return commands;
+    }
+
+    /// Topics that have leaders come first: they need their own retention before new defaults apply to them.
+    private static List<Topic> topicsToSend(ClusterImage image, ClusterImage backup) {
+        var rules = new AdoptedTopics(image, backup);
+        return FollowedTopics.byName(backup).stream()
+                .filter(topic -> backup.remoteLogs().topics().contains(topic.id())
+                        || !rules.missingRetention(topic).isEmpty())
+                .sorted(Comparator.comparing(topic -> !rules.isRunning(topic)))
+                .toList();
     }
 
     /// The records that make the surviving metadata wait. None without a store, in a read-only cluster, which
@@ -134,7 +147,25 @@ public final class AdoptedTopics {
                 && TopicDefaults.ALL.stream().anyMatch(key -> key.name().equals(name));
     }
 
+    private boolean isRunning(Topic topic) {
+        return image.topic(topic.id()).isPresent()
+                && !image.remoteLogs().awaitingBackup().contains(topic.id());
+    }
+
+    /// The settings by which a known topic differs from the defaults of the backup in what it deletes.
+    private List<ConfigSet> missingRetention(Topic topic) {
+        if (image.topic(topic.id()).isEmpty()) return List.of();
+        var resource = ConfigResource.topic(topic.name());
+        return new TreeMap<>(backup.config(resource))
+                .entrySet().stream()
+                        .filter(setting -> RETENTION.contains(setting.getKey())
+                                && !image.config(resource).containsKey(setting.getKey()))
+                        .map(setting -> new ConfigSet(resource, setting.getKey(), setting.getValue()))
+                        .toList();
+    }
+
     private void adopt(Topic topic) {
+        if (isRunning(topic)) records.addAll(missingRetention(topic));
         var id = topic.id();
         boolean isNew = !image.remoteLogs().awaitingBackup().contains(id);
         if (isNew && (image.wasDeleted(id) || image.readableTopic(topic.name()).isPresent())) return;
@@ -147,7 +178,7 @@ public final class AdoptedTopics {
             records.add(new DeadLetterSourcesSet(id, deadLetters));
     }
 
-    /// A partition that has a leader was added after the recovery, and has records of its own.
+    /// A partition that has a leader has records of its own.
     private void adopt(PartitionId partition, PartitionState inBackup) {
         var own = image.partition(partition);
         if (own.isEmpty())

@@ -54,6 +54,12 @@ final class PartitionCreation {
         if (topic == null)
             return new GrownTopic(
                     requested.topic(), Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
+        // the store may have records of the new partitions
+        if (image.remoteLogs().awaitingBackup().contains(topic.id()))
+            return new GrownTopic(
+                    topic.name(),
+                    Errors.INVALID_REQUEST,
+                    "The recovered cluster has not read its newest backup yet. Try again when the topic has leaders.");
         return switch (place(topic, requested, placement)) {
             case Refused(var code, var message) -> new GrownTopic(topic.name(), code, message);
             case Placed(var partitions) -> {

@@ -129,4 +129,26 @@ class AdoptedTopicsTest {
         adopt();
         assertEquals(1, cluster.state("orders").leader());
     }
+
+    @Test
+    void aShorterDefaultComesWithTheExceptionsOfTopicsWithoutObjects() {
+        var local = ConfigResource.topic("local");
+        lost.set(local, "retention.ms", "-1");
+        lost.set(ConfigResource.ALL_BROKERS, "log.retention.ms", "5");
+        adopt();
+        assertEquals("-1", cluster.image().config(local).get("retention.ms"));
+    }
+
+    @Test
+    void aTopicThatWaitsGetsNoPartitions() {
+        var growth = new TopicCommand.CreatePartitions(
+                List.of(new TopicCommand.NewPartitions("orders", 2, List.of(List.of(1, 2, 3)))), 0, false);
+        cluster.execute(growth);
+        assertEquals(
+                1, cluster.image().topic("orders").orElseThrow().partitions().size());
+        adopt();
+        cluster.execute(growth);
+        assertEquals(
+                2, cluster.image().topic("orders").orElseThrow().partitions().size());
+    }
 }

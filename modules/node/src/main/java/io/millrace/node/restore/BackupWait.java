@@ -27,19 +27,18 @@ public final class BackupWait {
     /// @param hasStore whether this node has an object store
     public static void run(Quorum quorum, Loop loop, boolean hasStore, Pause pause)
             throws StartupException, InterruptedException {
-        for (int poll = 0; quorum.image().remoteLogs().isRecovering(); poll++) {
-            if (poll == MAX_POLLS) {
-                LOG.warn("tiered topics have no leaders until a node has read the newest backup in the object store");
-                return;
-            }
-            boolean isStoreGivenUp = !hasStore && !quorum.image().remoteLogs().hasObjects();
-            if (isStoreGivenUp)
-                BlockingLoopCall.await(
-                        loop,
-                        () -> quorum.submit(new StoreCommand.CompleteRecovery(0), loop),
-                        "the controller",
-                        COMMAND_TIMEOUT);
+        for (int poll = 0; poll < MAX_POLLS && quorum.image().remoteLogs().isRecovering(); poll++)
             pause.sleep(POLL_INTERVAL);
-        }
+        var logs = quorum.image().remoteLogs();
+        if (!logs.isRecovering()) return;
+        // decided only after the wait, because another node may have the store
+        boolean isStoreGivenUp = !hasStore && !logs.hasObjects();
+        if (isStoreGivenUp)
+            BlockingLoopCall.await(
+                    loop,
+                    () -> quorum.submitWithRetries(new StoreCommand.CompleteRecovery(0), loop),
+                    "the controller",
+                    COMMAND_TIMEOUT);
+        else LOG.warn("tiered topics have no leaders until a node has read the newest backup in the object store");
     }
 }
