@@ -35,6 +35,7 @@ import io.millrace.node.partition.BlockedLoops;
 import io.millrace.node.partition.BrokerRuntime;
 import io.millrace.node.partition.LogDirUsage;
 import io.millrace.node.partition.PartitionTasks;
+import io.millrace.node.recovery.Generation;
 import io.millrace.node.recovery.MetadataCopier;
 import io.millrace.node.recovery.RecoveryFiles;
 import io.millrace.node.recovery.RecoveryParticipant;
@@ -69,6 +70,7 @@ import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.KafkaBatchFilter;
 import io.millrace.wire.KafkaRecordReader;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -266,7 +268,7 @@ final class NodeServer implements AutoCloseable {
         var tlsListeners = new TlsListeners(
                 encrypted, task -> Thread.ofVirtual().name("certificates").start(task));
         listeners.startKeyRefresh(config.dataDir(), loops.control(), tlsListeners.files());
-        var tiering = ObjectStoreSetup.open(config.values(), quorum::image);
+        var tiering = ObjectStoreSetup.open(config.values(), generation(config.dataDir()), quorum::image);
         tiering.ifPresent(setup -> resources.push(setup.store()));
         var brokerConfig = new BrokerRuntime.Config(
                 config.groupConfig(),
@@ -463,6 +465,14 @@ final class NodeServer implements AutoCloseable {
             logDirectories.onLossReported(lost, lastComplete);
         } catch (IOException e) {
             throw DataDirSetup.startupException(config.dataDir(), e);
+        }
+    }
+
+    private static int generation(Path dataDir) throws StartupException {
+        try {
+            return Generation.read(dataDir).number();
+        } catch (IOException e) {
+            throw StartupException.of("cannot read the data directory %s: %s".formatted(dataDir, e.getMessage()));
         }
     }
 }

@@ -22,7 +22,9 @@ import org.apache.kafka.common.Uuid;
 public final class TieringRuntime {
 
     /// The object store of a node, and how to use it.
-    public record Setup(ObjectStore store, TieringConfig config) {}
+    ///
+    /// @param generation the number of the recovery that has made the quorum; 0 for the original quorum
+    public record Setup(ObjectStore store, TieringConfig config, int generation) {}
 
     private final MeteredStore store;
     private final StoreCheck check;
@@ -38,8 +40,7 @@ public final class TieringRuntime {
     public TieringRuntime(Setup setup, ShardContext context, Shards shards, Supplier<Uuid> idGenerator) {
         this.store = new MeteredStore(setup.store(), context.metrics());
         var firstShard = shards.all().getFirst();
-        this.check = new StoreCheck(
-                store, setup.config(), firstShard.loop(), context.clock(), context.nodeId(), firstShard::image);
+        this.check = new StoreCheck(store, setup.config(), setup.generation(), firstShard, context);
         this.access = new PerShard<>(
                 shards,
                 shard -> new StoreAccess(shard, context, store, check, setup.config(), seed(idGenerator.get())));

@@ -25,14 +25,17 @@ public final class ObjectStoreSetup {
 
     /// Empty if the node has no store. The caller closes the store.
     ///
-    /// @param image the current metadata; any thread may ask
-    public static Optional<TieringRuntime.Setup> open(ConfigValues settings, Supplier<ClusterImage> image) {
+    /// @param generation the number of the recovery that has made the quorum
+    /// @param image      the current metadata; any thread may ask
+    public static Optional<TieringRuntime.Setup> open(
+            ConfigValues settings, int generation, Supplier<ClusterImage> image) {
         var url = ObjectStoreSettings.url(settings);
         if (url.isEmpty()) reportUnreadableTopics(topicsInStore(image.get()));
         return url.map(found -> new TieringRuntime.Setup(
                 ObjectStores.open(
                         found, settings, () -> !topicsInStore(image.get()).isEmpty()),
-                config(settings)));
+                config(settings),
+                generation));
     }
 
     private static TieringConfig config(ConfigValues settings) {

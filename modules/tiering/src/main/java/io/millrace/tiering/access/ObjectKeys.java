@@ -12,6 +12,7 @@ import org.apache.kafka.common.Uuid;
 ///
 /// ```
 /// cluster                                              the id of the cluster that owns the store
+/// generations/<cluster id>                             the number of the last recovery of its quorum
 /// checks/<node>                                        written and deleted by the check at each start
 /// backups/...                                          metadata, group offsets and schemas
 /// topics/<topic id>/<partition>/<epoch>-<nonce>.log    record batches; also .manifest and .page
@@ -19,6 +20,7 @@ import org.apache.kafka.common.Uuid;
 public final class ObjectKeys {
 
     public static final String OWNER = "cluster";
+    public static final String GENERATIONS = "generations/";
     public static final String CHECKS = "checks/";
     public static final String BACKUPS = "backups/";
     public static final String TOPICS = "topics/";

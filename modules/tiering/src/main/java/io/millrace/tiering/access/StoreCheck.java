@@ -7,6 +7,8 @@ import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.replica.Shard;
+import io.millrace.replica.ShardContext;
 import io.millrace.store.Listing;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
@@ -48,6 +50,7 @@ public final class StoreCheck {
     private static final long CLAIM_WAIT_NS = TimeUnit.SECONDS.toNanos(15);
 
     private final ObjectStore store;
+    private final GenerationFence fence;
     private final TieringConfig config;
     private final Loop loop;
     private final Clock clock;
@@ -62,15 +65,16 @@ public final class StoreCheck {
     private volatile boolean isOwner;
     private volatile long confirmedNs;
 
-    /// @param image that of `loop`
-    public StoreCheck(
-            ObjectStore store, TieringConfig config, Loop loop, Clock clock, int nodeId, Supplier<ClusterImage> image) {
+    /// @param generation see [GenerationFence]
+    /// @param shard      on whose loop it runs
+    public StoreCheck(ObjectStore store, TieringConfig config, int generation, Shard shard, ShardContext context) {
         this.store = store;
         this.config = config;
-        this.loop = loop;
-        this.clock = clock;
-        this.nodeId = nodeId;
-        this.image = image;
+        this.fence = new GenerationFence(store, generation);
+        this.loop = shard.loop();
+        this.clock = context.clock();
+        this.nodeId = context.nodeId();
+        this.image = shard::image;
         this.createdNs = clock.monotonicNs();
     }
 
@@ -105,11 +109,21 @@ public final class StoreCheck {
     private Promise<StoreResult<Boolean>> check(String clusterId, long startedNs) {
         if (config.isReadOnly()) return readOwner().map(result -> result.map(_ -> true));
         return StoreResult.then(readOrClaimOwner(clusterId, 0), owner -> {
-            isOwner = owner.equals(clusterId) && hasTriedAllRequests;
-            if (!owner.equals(clusterId)) return Promise.completed(belongsTo(owner));
-            confirmedNs = startedNs;
-            return hasTriedAllRequests ? Promise.completed(StoreResult.of(true)) : tryAllRequests();
+            if (owner.equals(clusterId))
+                return StoreResult.then(fence.isCurrent(clusterId, loop), isCurrent -> onOwned(isCurrent, startedNs));
+            isOwner = false;
+            return Promise.completed(belongsTo(owner));
         });
+    }
+
+    private Promise<StoreResult<Boolean>> onOwned(boolean isCurrentQuorum, long startedNs) {
+        isOwner = isCurrentQuorum && hasTriedAllRequests;
+        if (!isCurrentQuorum)
+            return Promise.completed(StoreResult.failed(
+                    StoreFailure.Kind.REFUSED,
+                    "the quorum of this cluster was recovered without this node. Let it reach the recovered nodes"));
+        confirmedNs = startedNs;
+        return hasTriedAllRequests ? Steps.done() : tryAllRequests();
     }
 
     private static StoreResult<Boolean> belongsTo(String owner) {
@@ -167,8 +181,8 @@ public final class StoreCheck {
             return StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, UNCHECKED.problem());
         return StoreResult.failed(
                 StoreFailure.Kind.REFUSED,
-                ("node %d has not claimed it for this cluster. Start that node with the same store as this node;"
-                                + " a folder must be mounted on all machines")
+                ("node %d has not claimed it for this cluster. Start that node with the same store as this node,"
+                                + " or remove it if it is lost. A folder must be mounted on all machines")
                         .formatted(first));
     }
 

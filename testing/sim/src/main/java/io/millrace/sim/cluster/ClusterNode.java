@@ -448,7 +448,7 @@ final class ClusterNode {
             var store = settings.store();
             if (store == null) return null;
             objectStore = new SimObjectStore(store.bucket(), process);
-            return new TieringRuntime.Setup(objectStore, store.config());
+            return new TieringRuntime.Setup(objectStore, store.config(), 0);
         }
 
         /// Null without an object store, and before the broker has started.

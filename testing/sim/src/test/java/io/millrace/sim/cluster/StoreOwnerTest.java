@@ -90,4 +90,26 @@ class StoreOwnerTest {
                         .distinct()
                         .toList());
     }
+
+    /// As for voters that were taken for lost, and reach the store but no recovered node.
+    @Test
+    void aQuorumThatWasReplacedWritesAndDeletesNothing() {
+        var cluster = new TieredCluster();
+        cluster.createColdTopic("orders", 3);
+        var process = TestCluster.process(cluster.nodes.node(1)).process();
+        cluster.client.await(new SimObjectStore(cluster.bucket, process)
+                .put(
+                        "generations/sim",
+                        ObjectBody.of("1\n".getBytes(UTF_8)),
+                        process.loops().getFirst()));
+        cluster.runFor(1_000);
+        cluster.requests.clear();
+
+        cluster.client.deleteRecords("orders", 3);
+        cluster.write("orders", 3);
+        cluster.runFor(3_000);
+        assertEquals(
+                List.of(GET),
+                cluster.requests.stream().map(StoreRequest::method).distinct().toList());
+    }
 }
