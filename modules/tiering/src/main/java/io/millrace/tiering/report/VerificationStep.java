@@ -17,6 +17,7 @@ import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.Page;
 import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.write.WriteContext;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -59,6 +60,10 @@ final class VerificationStep {
     }
 
     Promise<StorageAnswer> run() {
+        if (image.remoteLogs().isRecovering())
+            return failed(
+                    Errors.KAFKA_STORAGE_ERROR,
+                    "the recovered cluster has not read its newest backup yet, so it does not know which objects it needs");
         var parsed = Cursor.parse(query.cursor());
         if (parsed.isEmpty()) return failed(Errors.INVALID_REQUEST, "the cursor is not that of an earlier step");
         var only = image.topic(query.topic());
@@ -94,8 +99,17 @@ final class VerificationStep {
 
     private Promise<StoreResult<Boolean>> listNext(String prefix, String after) {
         return StoreResult.then(access.store().list(prefix, after, access.loop()), page -> {
-            cursor = page.hasMore() ? new Cursor.Listed(page.lastKey()) : new Cursor.End();
-            return Steps.forEach(page.entries(), entry -> orphans.check(image, entry, findings::add));
+            long listedNs = access.nowNs();
+            var entries = new ArrayDeque<>(page.entries());
+            // an entry may need a manifest, so a page can take longer than a step
+            return Steps.whileTrue(() -> !entries.isEmpty() && access.nowNs() - listedNs < DURATION_NS, () -> {
+                        cursor = new Cursor.Listed(entries.element().key());
+                        return orphans.check(image, entries.remove(), findings::add);
+                    })
+                    .map(result -> {
+                        if (entries.isEmpty() && !page.hasMore()) cursor = new Cursor.End();
+                        return result;
+                    });
         });
     }
 
