@@ -56,10 +56,13 @@ final class LogTruncation {
             throw new IllegalArgumentException("log %s cannot restart at offset %d, which is within its range %d..%d"
                     .formatted(log.name(), newStartOffset, logStart.offset(), log.endOffset()));
         }
+        boolean hadRecords = logStart.offset() < log.endOffset();
         long before = log.endOffset();
         var producers = ProducerSnapshot.decodeIfValid(producerSnapshot);
         run(() -> log.deleteLater(removeAll(newStartOffset, producers)));
-        LOG.info("deleted all records of {} up to offset {}; it starts at {}", log.name(), before, newStartOffset);
+        if (hadRecords)
+            LOG.info("deleted all records of {} up to offset {}; it starts at {}", log.name(), before, newStartOffset);
+        else LOG.info("the local log of {} starts at offset {}", log.name(), newStartOffset);
     }
 
     /// See [Log#startAnew]. The truncation restores the state of the producers at the first offset.
