@@ -289,11 +289,21 @@ final class PartitionFetch {
     }
 
     private void setResult(Partition partition, ReadResult.Done done, ReadOptions options) {
-        result = done;
+        result = hasViewRecordsBefore(done) && !partition.isOffline()
+                ? partition.reader().emptyResult(readContext)
+                : done;
         isWithoutQuorum = partition.servesWithoutQuorum();
         if (isRefused() || !options.mayWait()) return;
         if (view != null) view.onWait();
         listenTo(partition);
+    }
+
+    /// What a view has found before unreadable records is returned first. The next fetch gets the error.
+    private boolean hasViewRecordsBefore(ReadResult.Done done) {
+        return view != null
+                && !view.records().isEmpty()
+                && done instanceof ReadResult.Refused refused
+                && (refused.code() == Errors.CORRUPT_MESSAGE || refused.code() == Errors.KAFKA_STORAGE_ERROR);
     }
 
     private void listenTo(Partition partition) {

@@ -105,7 +105,8 @@ final class DeadLetterReader implements AutoCloseable {
             var records = consumer.poll(Duration.ofMillis(500));
             if (!records.isEmpty()) lastRecordNs = System.nanoTime();
             else if (System.nanoTime() - lastRecordNs > timeout.toNanos())
-                throw new TimeoutException("no record within " + timeout.toSeconds() + " s");
+                throw new TimeoutException("no record within " + timeout.toSeconds()
+                        + " s; with an object store, see millrace storage status");
             for (var partition : records.partitions()) {
                 for (var record : records.records(partition)) {
                     if (record.offset() >= ends.getOrDefault(partition, 0L)) break;

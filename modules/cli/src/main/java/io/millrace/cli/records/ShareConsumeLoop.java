@@ -88,8 +88,9 @@ final class ShareConsumeLoop {
                     .sum();
             if (remaining == 0 && printed == 0) earlier.explain();
             if (remaining == 0) return;
-            notes.accept("group %s delivers nothing now; %d records are with other members, or have to wait"
-                    .formatted(offsets.group(), remaining));
+            notes.accept(
+                    "group %s delivers nothing now; %d records are with other members, or have to wait, as for a download"
+                            .formatted(offsets.group(), remaining));
             return;
         }
     }

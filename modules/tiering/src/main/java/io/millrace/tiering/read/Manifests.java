@@ -13,11 +13,12 @@ import io.millrace.tiering.format.ManifestCodec;
 import io.millrace.tiering.format.Page;
 import io.millrace.tiering.format.RemoteObject;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// Loads manifests and their pages, and keeps the most recently used in memory. Belongs to one event loop.
 public final class Manifests {
@@ -37,6 +38,7 @@ public final class Manifests {
     private final int maxEntries;
     private final Permits downloads = new Permits(MAX_DOWNLOADS);
     private final LinkedHashMap<ObjectRef, Kept> kept = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<ObjectRef, Promise<StoreResult<Manifest>>> loading = new HashMap<>();
     private long entries;
 
     /// @param loopCount the number of event loops
@@ -47,44 +49,42 @@ public final class Manifests {
                 MAX_FULL_PAGES * sizes.pageObjects() * (1 + sizes.objectBytes() / sizes.chunkBytes()) / loopCount;
     }
 
-    /// Null if it is not in memory.
-    private @Nullable Manifest find(ObjectRef ref) {
-        var found = kept.get(ref);
-        return found == null ? null : found.manifest();
-    }
-
-    /// The objects of a page; null if they are not in memory.
-    private @Nullable List<RemoteObject> find(Page page) {
-        return switch (page) {
-            case Page.Inline inline -> inline.objects();
-            case Page.Stored stored -> {
-                var wrapped = find(stored.ref());
-                yield wrapped == null ? null : find(wrapped.pages().getFirst());
-            }
-        };
-    }
-
     public Promise<StoreResult<Manifest>> load(PartitionId partition, ObjectRef ref) {
-        var known = find(ref);
-        if (known != null) return Promise.completed(StoreResult.of(known));
-        return download(partition, ref, ObjectKeys.Kind.MANIFEST)
-                .map(result -> result.flatMap(bytes -> ManifestCodec.decode(bytes, ref))
-                        .map(manifest -> {
-                            keep(ref, manifest);
-                            return manifest;
-                        }));
+        return load(partition, ref, ObjectKeys.Kind.MANIFEST, bytes -> ManifestCodec.decode(bytes, ref));
     }
 
     public Promise<StoreResult<List<RemoteObject>>> load(PartitionId partition, Page page) {
-        var known = find(page);
-        if (known != null) return Promise.completed(StoreResult.of(known));
-        var ref = ((Page.Stored) page).ref();
-        return download(partition, ref, ObjectKeys.Kind.PAGE)
-                .map(result -> result.flatMap(bytes -> ManifestCodec.decodePage(bytes, ref))
-                        .map(objects -> {
-                            keep(ref, new Manifest(List.of(new Page.Inline(objects, page.totals()))));
-                            return objects;
-                        }));
+        return switch (page) {
+            case Page.Inline inline -> Promise.completed(StoreResult.of(inline.objects()));
+            case Page.Stored(var ref, var totals) ->
+                StoreResult.then(
+                        load(
+                                partition,
+                                ref,
+                                ObjectKeys.Kind.PAGE,
+                                bytes -> ManifestCodec.decodePage(bytes, ref)
+                                        .map(objects -> new Manifest(List.of(new Page.Inline(objects, totals))))),
+                        wrapped -> load(partition, wrapped.pages().getFirst()));
+        };
+    }
+
+    /// Callers share a running download.
+    private Promise<StoreResult<Manifest>> load(
+            PartitionId partition,
+            ObjectRef ref,
+            ObjectKeys.Kind kind,
+            Function<ByteBuffer, StoreResult<Manifest>> decoder) {
+        var known = kept.get(ref);
+        if (known != null) return Promise.completed(StoreResult.of(known.manifest()));
+        var running = loading.get(ref);
+        if (running != null) return running;
+        var loaded = download(partition, ref, kind).map(result -> result.flatMap(decoder));
+        loading.put(ref, loaded);
+        loaded.thenAccept(result -> {
+            loading.remove(ref);
+            if (result instanceof StoreResult.Success<Manifest>(var manifest)) keep(ref, manifest);
+        });
+        return loaded;
     }
 
     /// Passes the objects of `pages` to `step`, in order, as long as `condition` holds.

@@ -32,6 +32,9 @@ final class PendingLoads {
     /// After so many failures in a row readers get a retriable error.
     private static final int REPORTED_FAILURES = 3;
 
+    /// Likewise after so long without a result, because a request to a store that hangs fails much later.
+    private static final long REPORTED_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+
     /// An object counts as lost when it is missing or corrupt so many times in a row.
     private static final int LOST_AFTER_MISSES = 8;
 
@@ -48,6 +51,7 @@ final class PendingLoads {
         private int failures;
         private int misses;
         private long retryNs;
+        private long firstAttemptNs;
     }
 
     private final StoreAccess access;
@@ -68,7 +72,8 @@ final class PendingLoads {
         if (isDue)
             load = download.get().map(running -> start(partition, key, running)).orElse(load);
         if (load == null) return Promise.completed(LoadOutcome.LATER);
-        if (load.failures < REPORTED_FAILURES || !load.waiting.isDone()) return load.waiting;
+        boolean isOverdue = load.isRunning && access.nowNs() - load.firstAttemptNs >= REPORTED_WAIT_NS;
+        if ((load.failures < REPORTED_FAILURES && !isOverdue) || !load.waiting.isDone()) return load.waiting;
         var code = load.misses >= LOST_AFTER_MISSES ? Errors.CORRUPT_MESSAGE : Errors.KAFKA_STORAGE_ERROR;
         return access.after(ERROR_DELAY_NS).map(_ -> new LoadOutcome.Failed(new ReadResult.Refused(code, -1, -1)));
     }
@@ -83,6 +88,7 @@ final class PendingLoads {
         var waiting = new Promise<LoadOutcome>();
         load.waiting = waiting;
         load.isRunning = true;
+        if (load.failures == 0) load.firstAttemptNs = access.nowNs();
         var timer = access.loop().schedule(MAX_WAIT_NS, () -> waiting.complete(LoadOutcome.LATER));
         running.thenAccept(result -> {
             timer.cancel();

@@ -17,8 +17,6 @@ import io.millrace.tiering.format.Manifest;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,16 +34,14 @@ public final class StoreReader implements RemoteReader {
     /// Short, because the same request may have partitions that are read from the disk.
     private static final long EPOCH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /// While so many searches have timed out and still wait for the store, new searches fail at once.
-    private static final int MAX_ABANDONED_SEARCHES = 64;
-
     private final StoreAccess access;
     private final Manifests manifests;
     private final Excerpts excerpts;
     private final Downloads downloads;
     private final ChunkCache cache;
     private final PendingLoads pending;
-    private int abandonedSearches;
+    private final TimedSearches<TimeResult> timeSearches;
+    private final TimedSearches<Optional<EpochEnd>> epochSearches;
 
     /// @param loopCount the number of event loops, which share the cache equally
     public StoreReader(StoreAccess access, Manifests manifests, Downloads downloads, int loopCount) {
@@ -55,6 +51,8 @@ public final class StoreReader implements RemoteReader {
         this.downloads = downloads;
         this.cache = new ChunkCache(access, access.config().limits().cacheBytes() / loopCount);
         this.pending = new PendingLoads(access);
+        this.timeSearches = new TimedSearches<>(access, SEARCH_TIMEOUT_NS, TimeResult.UNAVAILABLE);
+        this.epochSearches = new TimedSearches<>(access, EPOCH_TIMEOUT_NS, Optional.empty());
     }
 
     @Override
@@ -148,37 +146,18 @@ public final class StoreReader implements RemoteReader {
                 manifests,
                 downloads,
                 access.context().codecs().reader());
-        return search(SEARCH_TIMEOUT_NS, TimeResult.UNAVAILABLE, isWanted -> search.run(summary.manifest(), isWanted));
+        return timeSearches.run(isWanted -> search.run(summary.manifest(), isWanted));
     }
 
     @Override
     public Promise<Optional<EpochEnd>> findEndOfEpoch(Partition partition, int epoch) {
         var summary = partition.tiers().remote().objects();
         if (summary == null || epoch >= summary.lastEpoch()) return Promise.completed(Optional.empty());
-        return search(
-                EPOCH_TIMEOUT_NS,
-                Optional.empty(),
-                _ -> manifests
-                        .load(partition.id(), summary.manifest())
-                        .map(result -> result instanceof StoreResult.Success<Manifest>(var manifest)
-                                ? manifest.endOfEpoch(epoch)
-                                : Optional.empty()));
-    }
-
-    /// @param search gets a test of whether its result is still wanted
-    private <T> Promise<T> search(long timeoutNs, T unavailable, Function<BooleanSupplier, Promise<T>> search) {
-        if (abandonedSearches >= MAX_ABANDONED_SEARCHES) return Promise.completed(unavailable);
-        var result = new Promise<T>();
-        var timeout = access.loop().schedule(timeoutNs, () -> {
-            abandonedSearches++;
-            result.complete(unavailable);
-        });
-        search.apply(() -> !result.isDone()).thenAccept(found -> {
-            timeout.cancel();
-            if (result.isDone()) abandonedSearches--;
-            else result.complete(found);
-        });
-        return result;
+        return epochSearches.run(_ -> manifests
+                .load(partition.id(), summary.manifest())
+                .map(result -> result instanceof StoreResult.Success<Manifest>(var manifest)
+                        ? manifest.endOfEpoch(epoch)
+                        : Optional.empty()));
     }
 
     @Override

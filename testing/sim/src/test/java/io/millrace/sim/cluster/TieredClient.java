@@ -82,7 +82,8 @@ final class TieredClient {
     FetchRequestData request(long offset, String... topics) {
         var requested = Arrays.stream(topics)
                 .map(topic -> new FetchTopic()
-                        .setTopicId(nodes.image().topic(topic).orElseThrow().id())
+                        .setTopicId(
+                                nodes.image().readableTopic(topic).orElseThrow().id())
                         .setPartitions(List.of(
                                 new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(MAX_BYTES))))
                 .toList();

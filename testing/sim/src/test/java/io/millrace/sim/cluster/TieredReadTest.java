@@ -3,13 +3,20 @@ package io.millrace.sim.cluster;
 import static io.millrace.sim.cluster.TieredCluster.requestsOf;
 import static io.millrace.sim.store.StoreRequest.Method.GET;
 import static io.millrace.sim.store.StoreRequest.Method.PUT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.log.EpochEnd;
+import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.controller.TopicCommand.CreateTopics;
+import io.millrace.metadata.controller.TopicCommand.CreationDefaults;
+import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.LogRecord.Header;
 import io.millrace.model.record.TransactionMarker;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.store.StoreRequest;
@@ -22,6 +29,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -245,6 +253,51 @@ class TieredReadTest {
         }
         assertTrue(
                 codes.contains(Errors.CORRUPT_MESSAGE) && !codes.contains(Errors.OFFSET_OUT_OF_RANGE), codes::toString);
+    }
+
+    @Test
+    void aViewReturnsTheRecordsBeforeAnObjectThatCannotBeRead() {
+        cluster.createTopic(TOPIC);
+        var tagged = new LogRecord(0, 1, null, null, List.of(new Header("tag", UTF_8.encode("a"))));
+        cluster.write(TOPIC, new BatchBuilder().add(tagged), "other");
+        cluster.awaitCold(TOPIC);
+        var intact = cluster.objects();
+        cluster.write(TOPIC, 3);
+        cluster.awaitCold(TOPIC);
+        var settings = List.of(new ConfigEntry("view.source", TOPIC), new ConfigEntry("view.filter", "tag = 'a'"));
+        var view = new NewTopic("view", new Uuid(9, 9), -1, -1, List.of(), settings);
+        cluster.submit(new CreateTopics(List.of(view), new CreationDefaults(1, 1), 0, false));
+        cluster.fail(DOWNLOADS.and(request -> !intact.contains(request.key())), StoreFault.HIDDEN);
+        for (int i = 0; i < 10; i++) cluster.client.fetch(TOPIC, 2);
+
+        for (int i = 0; i < 5; i++) {
+            var fetched = cluster.client
+                    .await(cluster.client.startFetch(TOPIC, cluster.client.request(0, "view")))
+                    .getFirst();
+            assertEquals(Errors.NONE, Errors.forCode(fetched.errorCode()));
+            assertEquals(
+                    0,
+                    FetchResponse.recordsOrFail(fetched)
+                            .records()
+                            .iterator()
+                            .next()
+                            .offset());
+        }
+    }
+
+    @Test
+    void readersAtDifferentOffsetsShareTheDownloadOfAManifest() {
+        cluster.createColdTopic(TOPIC, 10);
+        var manifests = requestsOf(GET, ".manifest");
+        cluster.fail(manifests, StoreFault.SLOW);
+        cluster.requests.clear();
+        cluster.nodes.node(2).host().kill();
+        cluster.awaitLeader(TOPIC, 3);
+        var fetches = IntStream.range(1, 6)
+                .mapToObj(i -> new TieredClient(cluster.nodes, i).startFetch(TOPIC, cluster.client.request(i, TOPIC)))
+                .toList();
+        fetches.forEach(cluster.client::await);
+        assertEquals(1, cluster.requests.stream().filter(manifests).count());
     }
 
     @Test

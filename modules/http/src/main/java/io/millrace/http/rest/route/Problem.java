@@ -200,7 +200,7 @@ public final class Problem extends Exception {
                     503,
                     "not available now",
                     detail,
-                    "retry later; if it lasts, GET /api/v1/cluster says what to do",
+                    "retry later; if it lasts, GET /api/v1/cluster or /api/v1/storage says what to do",
                     code.name());
         boolean isInternal = code == Errors.UNKNOWN_SERVER_ERROR || code == Errors.KAFKA_STORAGE_ERROR;
         return isInternal
