@@ -141,7 +141,7 @@ public final class ManyObjects {
         writeFile(ObjectKeys.OWNER, CLUSTER.getBytes());
         writeFile(
                 new BackupKey(CLUSTER, 1, 1, wallMs, 1).toString(),
-                BackupCodec.encode(new Backup(image, wallMs, 1_000, List.of(), SchemaRecords.NONE)));
+                BackupCodec.encode(new Backup(image, wallMs, 1_000, List.of(), SchemaRecords.NONE, Map.of())));
     }
 
     private void writeFile(String key, byte[] bytes) throws IOException {
