@@ -57,7 +57,7 @@ class TieringMutationTest {
                         "tiering.format.ChunkContent",
                         "verify",
                         new RemoveCall("crc"),
-                        344),
+                        18),
                 new Mutation(
                         "serve downloads without their aborted transactions",
                         "O5",
