@@ -47,10 +47,13 @@ stop() {
   local state=$1 pid
   [ -e "$state/pids" ] || return 0
   ours() { [ -r "/proc/$1/cmdline" ] && tr '\0' ' ' 2>/dev/null <"/proc/$1/cmdline" | grep -qF "$state/data"; }
+  # a process that is ending has no command line any more, but keeps its ports until its last thread is gone
+  is_alive() { grep -qs '^State:.[^ZX]' "/proc/$1"/task/*/status; }
   while read -r pid; do
-    ours "$pid" && kill -s "${BENCH_SIGNAL:-TERM}" "$pid"
+    ours "$pid" || continue
+    kill -s "${BENCH_SIGNAL:-TERM}" "$pid"
     for _ in $(seq 300); do
-      ours "$pid" || break
+      is_alive "$pid" || break
       sleep 0.1
     done
     ours "$pid" && kill -9 "$pid"
