@@ -63,7 +63,11 @@ public enum ClusterLevel {
 
     /// There are streams groups. Coordinators of older releases do not read their records, and would let others
     /// overwrite the offsets of their members.
-    STREAMS_GROUPS(16);
+    STREAMS_GROUPS(16),
+
+    /// A restarted node leads only after its logs were compared with other replicas, and
+    /// `unclean.leader.election.enable` takes effect. Older releases cannot read such partition states.
+    VERIFIED_REPLICAS(17);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -86,7 +90,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = STREAMS_GROUPS;
+    public static final ClusterLevel NEWEST = VERIFIED_REPLICAS;
 
     private final short number;
 
