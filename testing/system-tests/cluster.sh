@@ -5,7 +5,7 @@ JAVA="${JAVA_HOME:+$JAVA_HOME/bin/}java"
 WORK="$(mktemp -d)"
 PORT=$((20000 + RANDOM % 10000))
 PIDS=(0)
-export MILLRACE_JVM_OPTS="-Xmx512m" MILLRACE_AOT_AFTER=3600
+export MILLRACE_JVM_OPTS="-ea -Xmx512m" MILLRACE_AOT_AFTER=3600
 
 failed() { echo "$NAME: FAILED: $1"; tail -n 5 "$WORK"/node*.log; exit 1; }
 cleanup() {

@@ -3,6 +3,7 @@
 HERE="$(cd "$(dirname "$0")" && pwd)"
 MILLRACE="${MILLRACE:-$HERE/../../dist/target/millrace}"
 WRAP=() SETTINGS=() NODE=
+export MILLRACE_JVM_OPTS="-ea ${MILLRACE_JVM_OPTS:-}"
 
 skip() { echo "$NAME: skipped: $1"; exit 3; }
 failed() { echo "$NAME: FAILED: $1"; tail -15 "$WORK/node.log" 2>/dev/null; exit 1; }

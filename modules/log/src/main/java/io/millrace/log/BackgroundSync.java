@@ -4,6 +4,7 @@ import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.index.DerivedState;
 import io.millrace.log.producer.ProducerSnapshots;
+import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
@@ -90,6 +91,8 @@ final class BackgroundSync {
         if (failure != null) return;
         failure = cause;
         hasNeverFailed = false;
+        // the disk is healthy, so the other logs continue
+        if (cause instanceof BrokenInvariantException) return;
         if (cause instanceof TransientDiskException passing) {
             LOG.warn("log {} has to be opened again: {}", partitionDir.path(), passing.getMessage());
             partitionDir.diskSpace().onTransientFailure(passing);

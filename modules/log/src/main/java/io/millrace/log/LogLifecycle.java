@@ -79,10 +79,15 @@ public final class LogLifecycle {
         try {
             work.run();
         } catch (IOException e) {
-            tail.discardBuffered();
-            backgroundSync.fail(e);
+            fail(e);
             throw e;
         }
+    }
+
+    /// Makes the log unusable. Nothing that it has in memory is written any more, not even when it is closed.
+    public void fail(IOException cause) {
+        tail.discardBuffered();
+        backgroundSync.fail(cause);
     }
 
     /// Whether every write and sync so far has succeeded.

@@ -15,6 +15,7 @@ import io.millrace.log.read.TimeLookup;
 import io.millrace.log.segment.BatchHeaders;
 import io.millrace.log.segment.Segment;
 import io.millrace.log.segment.SegmentView;
+import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.RecordReader;
@@ -146,11 +147,12 @@ public final class LogReader {
         return slice(readable, null, request, atLeastOneBatch);
     }
 
-    private LogReadResult readPrefetched(PrefetchedRange range, ReadRequest request, boolean atLeastOneBatch) {
+    private LogReadResult readPrefetched(PrefetchedRange range, ReadRequest request, boolean atLeastOneBatch)
+            throws IOException {
         prefetchedRanges.onUsed(range);
         var first = range.findMarked(request.offset());
         if (first == null)
-            throw new IllegalStateException("the prefetched range has no batch for offset " + request.offset());
+            throw new BrokenInvariantException("the prefetched range has no batch for offset " + request.offset());
         int available = range.endPositionBytes() - first.positionBytes();
         int length = range.readLength(first, request.maxBytes());
         if (length == available && range.wasCached()) expectedRead = request.startingAt(range.endOffset());

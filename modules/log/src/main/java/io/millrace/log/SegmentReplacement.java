@@ -6,6 +6,7 @@ import io.millrace.log.config.LogConfig;
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.log.segment.ClosedSegment;
 import io.millrace.log.segment.Segment;
+import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
@@ -158,7 +159,7 @@ final class SegmentReplacement {
         synchronized (lock) {
             if (!isInProgress || publishedSegment != cleaned) return Optional.empty();
             if (!segments.areUnchanged(old))
-                throw new IllegalStateException("segments %s changed without a call of cancel()".formatted(old));
+                throw new BrokenInvariantException("segments %s changed without a call of cancel()".formatted(old));
             publishedSegment = null;
         }
         var removed = new ArrayList<Path>();

@@ -147,6 +147,9 @@ final class CommitWriter implements CommitScheduler.Committer {
             logDir.commitPriority().onCommitStart(startNs);
             lock.defer(new StartedCommit(loop, batches, file, startNs));
             return true;
+        } catch (BrokenInvariantException e) {
+            logDir.health().fail(e);
+            return false;
         }
     }
 

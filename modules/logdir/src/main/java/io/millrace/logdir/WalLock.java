@@ -34,10 +34,11 @@ final class WalLock {
 
     /// For the event loop that starts the next commit. Null if another thread has the lock.
     @Nullable
-    Held tryAcquire() {
+    Held tryAcquire() throws BrokenInvariantException {
         if (!lock.tryLock()) return null;
-        assert unfinished == null : "the previous commit has not ended";
-        return held;
+        if (unfinished == null) return held;
+        lock.unlock();
+        throw new BrokenInvariantException("a commit starts before the previous commit has ended");
     }
 
     /// The holder leaves the rest of its commit, which may block, to the next holder.

@@ -4,6 +4,7 @@ import io.millrace.log.Log;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.log.producer.ProducerView;
+import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.model.Promise;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.RecordBatch;
@@ -41,12 +42,13 @@ public final class MirrorLog {
     /// Appends valid batches of the source as they are. Their bytes are not needed any more when this returns. A
     /// failure takes the partition offline.
     public void append(List<RecordBatch> batches) {
-        assert partition.isLeader() && hasEpochsOfSource() : partition + " does not copy";
         long bytes = 0;
         try {
+            if (!partition.isLeader() || !hasEpochsOfSource())
+                throw new BrokenInvariantException(partition + " gets batches of a source that it does not copy");
             for (var batch : batches) {
-                assert batch.partitionLeaderEpoch() < partition.leadership().epoch()
-                        : batch + " in " + partition.state();
+                if (batch.partitionLeaderEpoch() >= partition.leadership().epoch())
+                    throw new BrokenInvariantException("%s is not older than %s".formatted(batch, partition.state()));
                 log.appendAsFollower(batch);
                 onAccepted(batch);
                 partition.metrics().countBytesIn(batch.sizeBytes());

@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.Log;
 import io.millrace.log.producer.ProducerView;
+import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
@@ -307,7 +308,17 @@ public final class Partition {
         }
     }
 
+    /// Takes this replica offline because an invariant does not hold. Another replica leads, and this replica is
+    /// recovered from its files later.
+    ///
+    /// @param violation what was found, with the values
+    public void onBrokenInvariant(String violation) {
+        goOffline(new BrokenInvariantException(violation));
+    }
+
     void goOffline(IOException cause) {
+        boolean isBroken = cause instanceof BrokenInvariantException;
+        if (isBroken) log.lifecycle().fail(cause);
         failure = cause;
         boolean mayReopen = cause instanceof TransientDiskException;
         if (mayReopen) {
@@ -316,7 +327,7 @@ public final class Partition {
             LOG.error("partition {} goes offline: its log cannot be used any more", this, cause);
         }
         takeOffline(offlineRefusal());
-        if (mayReopen || replication.canDoWithout(log)) replication.reopen(this);
+        if (mayReopen || isBroken || replication.canDoWithout(log)) replication.reopen(this);
     }
 
     private static @Nullable String rootMessage(Throwable failure) {

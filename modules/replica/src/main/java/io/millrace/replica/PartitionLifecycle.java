@@ -7,6 +7,7 @@ import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.LogOpenResult;
 import io.millrace.log.directory.LogRequest;
 import io.millrace.log.directory.OfflineLogDirException;
+import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
@@ -253,7 +254,10 @@ final class PartitionLifecycle {
             slot.partition = null;
             partition.stop(Errors.KAFKA_STORAGE_ERROR);
             partition.close();
-            retryOpening(slot);
+            // a leader that returned at once would meet the same defect again, and no other replica would take over
+            if (partition.failure() instanceof BrokenInvariantException broken)
+                onOpened(slot, new LogOpenResult.Failed(broken));
+            else retryOpening(slot);
         });
     }
 

@@ -7,6 +7,7 @@ import io.millrace.log.index.AbortedTransaction;
 import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogReadResult;
 import io.millrace.log.read.LogSlice;
+import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PurgePoint;
 import java.io.IOException;
@@ -309,7 +310,7 @@ public final class PartitionReader {
     /// A read error at one offset does not affect other reads or appends. If the unreadable records are deleted
     /// anyway, the result is `OFFSET_OUT_OF_RANGE`, so that a follower continues at the log start offset.
     private ReadResult.Refused onReadFailure(long offset, IOException cause) {
-        if (!log.isUsable()) {
+        if (!log.isUsable() || cause instanceof BrokenInvariantException) {
             partition.goOffline(cause);
         } else if (cause instanceof TransientDiskException) {
             LOG.debug("partition {} cannot be read now at offset {}", partition, offset, cause);

@@ -140,6 +140,10 @@ public final class PartitionTiers {
     /// @param start       the start offset advances to it in the same step
     /// @return true when the image has the objects; false when that leader epoch is over, whatever became of them
     public Promise<Boolean> commit(int leaderEpoch, long start, Replacement replacement) {
+        if (replication.remoteLogs().isReplacing(partition.id(), leaderEpoch)) {
+            partition.onBrokenInvariant("two replacements of objects at once: " + replacement);
+            return Promise.completed(false);
+        }
         return replication
                 .remoteLogs()
                 .submit(new RemoteLogChange(partition.id(), leaderEpoch, Math.max(start, startOffset()), replacement));

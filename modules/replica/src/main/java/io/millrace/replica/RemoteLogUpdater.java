@@ -56,7 +56,6 @@ final class RemoteLogUpdater {
     /// @return true when the image has the change; false when its leader epoch is over, whatever became of it
     Promise<Boolean> submit(RemoteLogChange change) {
         var key = new Key(change.partition(), change.leaderEpoch(), change.replacement() != null);
-        assert !key.isReplacement() || !pending.containsKey(key) : "two replacements at once: " + change;
         var known = outcome(change);
         if (known.isPresent()) return Promise.completed(known.get());
         var entry = pending.computeIfAbsent(key, _ -> new Pending(change));

@@ -16,6 +16,8 @@ record Millrace() implements BrokerKind {
     /// Most nodes run for seconds: optimising their code takes longer than it saves. The nightly tier optimises it.
     private static final String JIT = System.getProperty("tests.jit", "");
 
+    private static final String JVM_OPTIONS = "-ea " + JIT;
+
     /// `bin/millrace` of the distribution, or of a source checkout.
     static Path launcher() {
         var launcher = Path.of(System.getProperty("acceptance.millrace", "../../dist/target/millrace/bin/millrace"))
@@ -34,7 +36,7 @@ record Millrace() implements BrokerKind {
     static ChildProcess start(Path directory, String settings, String options) throws IOException {
         var file = Files.writeString(directory.resolve("server.properties"), settings);
         var environment = new HashMap<>(new Millrace().environment());
-        environment.put("MILLRACE_JVM_OPTS", JIT + " " + options);
+        environment.put("MILLRACE_JVM_OPTS", JVM_OPTIONS + " " + options);
         var command = List.of(launcher().toString(), "start", "--config", file.toString());
         var node = ChildProcess.start("millrace start", directory, command, environment);
         node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
@@ -73,7 +75,7 @@ record Millrace() implements BrokerKind {
     public Map<String, String> environment() {
         // Without an AOT cache the launcher would create one in the background, and slow down the tests.
         var environment = new HashMap<>(S3Server.ENVIRONMENT);
-        environment.putAll(Map.of("MILLRACE_AOT_AFTER", "3600", "MILLRACE_JVM_OPTS", JIT));
+        environment.putAll(Map.of("MILLRACE_AOT_AFTER", "3600", "MILLRACE_JVM_OPTS", JVM_OPTIONS));
         return environment;
     }
 }

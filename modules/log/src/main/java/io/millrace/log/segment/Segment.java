@@ -7,6 +7,7 @@ import io.millrace.log.index.OffsetIndex;
 import io.millrace.log.index.RecentBatches;
 import io.millrace.log.index.TimeIndex;
 import io.millrace.log.index.TransactionIndex;
+import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
@@ -122,8 +123,9 @@ public final class Segment {
 
     /// Adds the next batch of the file to the indexes and counters. Only its header is read.
     public void addBatch(RecordBatch batch) throws IOException {
-        assert batch.baseOffset() >= endOffset
-                : "batch at offset " + batch.baseOffset() + " overlaps the segment's end offset " + endOffset;
+        if (batch.baseOffset() < endOffset)
+            throw new BrokenInvariantException(
+                    "the batch at offset %d overlaps %s".formatted(batch.baseOffset(), this));
 
         int size = batch.sizeBytes();
         if (batch.maxTimestampMs() > maxTimestampMs) {
@@ -155,7 +157,7 @@ public final class Segment {
     /// The same; null when the records from there to the end are missing.
     @Nullable
     BatchPosition findOrNull(long offset) throws IOException {
-        assert offset < endOffset : offset + " is not before the end " + endOffset;
+        if (offset >= endOffset) throw new BrokenInvariantException("offset %d is not in %s".formatted(offset, this));
         var recent = findRecent(offset);
         if (recent != null) return recent;
 

@@ -210,7 +210,7 @@ public final class StateMachineHost<C, R, A> {
     /// Applies a record that was appended to the log by others, behind every decision of this host: a transaction
     /// marker. It is not written again.
     public void applyExternal(R record) {
-        assert unwritten.isEmpty() : unwritten.size() + " decisions are not written yet";
+        if (!unwritten.isEmpty()) onBrokenInvariant("a marker precedes " + unwritten.size() + " unwritten decisions");
         if (isClosed) return;
         boolean isApplied = false;
         try {
@@ -249,6 +249,11 @@ public final class StateMachineHost<C, R, A> {
     private void fail() {
         close(Errors.NOT_COORDINATOR);
         log.onHostFailed();
+    }
+
+    private void onBrokenInvariant(String violation) {
+        close(Errors.NOT_COORDINATOR);
+        log.onBrokenInvariant(violation);
     }
 
     /// The number of requests that wait for a response.
@@ -293,7 +298,11 @@ public final class StateMachineHost<C, R, A> {
     ///
     /// @return `NONE`, or the error because of which nothing has changed
     private Errors decideAndApply(C command) {
-        assert loop.inEventLoop() : "not on the event loop of the partition";
+        if (!loop.inEventLoop()) {
+            var violation = command.getClass().getSimpleName() + " is not on the event loop of its partition";
+            loop.execute(() -> onBrokenInvariant(violation));
+            return Errors.NOT_COORDINATOR;
+        }
         var decision = machine.decide(command, log.nowMs());
         var durable = withoutEphemeral(decision.records());
         if (!durable.isEmpty()) {
@@ -314,7 +323,7 @@ public final class StateMachineHost<C, R, A> {
             unwritten.add(durable);
             if (unwritten.size() == 1) log.onFlushNeeded();
         }
-        for (var effect : decision.effects()) performEffect(effect);
+        for (var effect : decision.effects()) if (!isClosed) performEffect(effect);
         return Errors.NONE;
     }
 
@@ -335,8 +344,10 @@ public final class StateMachineHost<C, R, A> {
 
     private void holdReply(long token, A response) {
         var promise = awaitingReply.remove(token);
-        assert promise != null : "a second reply to " + token + ": " + response;
-        if (promise == null) return;
+        if (promise == null) {
+            onBrokenInvariant("a second reply to " + token + ": " + response);
+            return;
+        }
         long deadlineNs = clock.monotonicNs() + commitTimeoutNs;
         awaitingCommit.add(new PendingReply<>(promise, response, deadlineNs, logEndOffset()));
     }

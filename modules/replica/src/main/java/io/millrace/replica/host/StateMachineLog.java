@@ -37,6 +37,9 @@ public interface StateMachineLog<R> {
     /// The host has failed and closed itself. A new one has to replay the log.
     void onHostFailed();
 
+    /// The host has closed itself because an invariant does not hold. The partition has to go offline.
+    void onBrokenInvariant(String violation);
+
     /// `record` was applied to the state machine, durable or not. Not called during replay.
     default void onApplied(R record) {}
 }

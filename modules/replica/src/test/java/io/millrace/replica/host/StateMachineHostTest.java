@@ -75,6 +75,11 @@ class StateMachineHostTest {
         }
 
         @Override
+        public void onBrokenInvariant(String violation) {
+            throw new AssertionError(violation);
+        }
+
+        @Override
         public void onApplied(Event record) {
             if (broken) throw new IllegalStateException("the listener failed");
             applied++;

@@ -408,6 +408,12 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
         }
 
         @Override
+        public void onBrokenInvariant(String violation) {
+            if (partition != null) partition.onBrokenInvariant(violation);
+            closeFailed();
+        }
+
+        @Override
         public long endOffset() {
             return partition == null ? 0 : partition.logEndOffset();
         }

@@ -1,6 +1,7 @@
 package io.millrace.sim.cluster;
 
 import io.millrace.disk.DiskFullException;
+import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.sim.InjectedDiskException;
 import io.millrace.sim.InvariantViolation;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ final class SimulationLogger extends LegacyAbstractLogger {
     private static boolean isViolation(Level level, Throwable thrown) {
         return switch (level) {
             case ERROR -> !isDiskFault(thrown);
-            case WARN -> thrown instanceof RuntimeException;
+            case WARN -> thrown instanceof RuntimeException || thrown instanceof BrokenInvariantException;
             case INFO, DEBUG, TRACE -> false;
         };
     }
