@@ -289,6 +289,13 @@ public final class ServerSettings {
             .differsFromKafka("producers with acks=all wait for it during this time");
 
     /// Not a Kafka setting.
+    public static final ConfigKey<Duration> RESTART_WAIT = ConfigKey.ofMillis(
+                    "election.restart.wait.ms", Duration.ofSeconds(10))
+            .allow(v -> !v.isNegative(), "0 or more milliseconds")
+            .doc("How long an election among restarted voters or replicas waits for the others. Their logs show"
+                    + " whether a disk has returned in an earlier state.");
+
+    /// Not a Kafka setting.
     public static final ConfigKey<Long> LAG_BYTES = ConfigKey.ofBytes("replica.lag.max.bytes", 256 * MIB)
             .allow(v -> v >= 1, "1 or more bytes")
             .doc("A replica that lags behind its leader by more than this many bytes is removed from the ISR, even"
@@ -364,6 +371,7 @@ public final class ServerSettings {
                             SCRUB_INTERVAL,
                             LAG_TIME,
                             LAG_BYTES,
+                            RESTART_WAIT,
                             CATCH_UP_RATE,
                             FOLLOWER_THROTTLED_RATE,
                             LEADER_THROTTLED_RATE),

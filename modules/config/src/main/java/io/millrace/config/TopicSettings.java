@@ -205,8 +205,8 @@ public final class TopicSettings {
 
     public static final ConfigKey<Boolean> UNCLEAN_ELECTION = ConfigKey.ofBoolean(
                     "unclean.leader.election.enable", false)
-            .doc("Whether a replica outside the ISR may become leader, which can lose records.")
-            .withoutEffect();
+            .doc("Whether the replica with the longest log becomes the leader if none with all committed records has"
+                    + " been up for election.restart.wait.ms. That can lose records.");
 
     public static final ConfigKey<Boolean> DEAD_LETTER_QUEUE = ConfigKey.ofBoolean(
                     "errors.deadletterqueue.group.enable", false)

@@ -158,6 +158,7 @@ class KafkaDefinitionsTest {
                         "share.retry.backoff.ms",
                         "replica.catchup.bytes.per.second",
                         "replica.lag.max.bytes",
+                        "election.restart.wait.ms",
                         "replicas.move.to",
                         "replication.factor",
                         "super.users"),

@@ -46,7 +46,7 @@ class SettingRegistryTest {
                 "listener.name.internal.scram-sha-256.sasl.jaas.config",
                 "config.providers.file.class",
                 "rsm.config.bucket",
-                "unclean.leader.election.enable",
+                "unclean.leader.election.interval.ms",
                 "internal.metadata.log.segment.bytes"
             })
     void otherNamesOfKafkaAreAccepted(String name) {
@@ -77,9 +77,8 @@ class SettingRegistryTest {
 
     @Test
     void acceptedNamesWithATypeAreStillValidated() {
-        var found =
-                assertInstanceOf(Accepted.class, SettingRegistry.find(Scope.TOPIC, "unclean.leader.election.enable"));
-        assertEquals(TopicSettings.UNCLEAN_ELECTION, found.key());
+        var found = assertInstanceOf(Accepted.class, SettingRegistry.find(Scope.TOPIC, "preallocate"));
+        assertEquals(TopicSettings.PREALLOCATE, found.key());
         assertNull(assertInstanceOf(Accepted.class, SettingRegistry.find(Scope.SERVER, "num.replica.fetchers"))
                 .key());
     }

@@ -27,6 +27,9 @@ final class PeerChannels implements AutoCloseable {
         PROBES("liveness checks"),
         /// Questions of the controller for the load of a node. They wait for the node's event loops.
         LOADS("load queries"),
+
+        /// Questions of the controller for the logs of partitions without a leader.
+        ELECTIONS("elections"),
         /// Raft messages to other voters.
         RAFT("Raft messages");
 

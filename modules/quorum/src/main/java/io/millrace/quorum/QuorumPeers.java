@@ -74,6 +74,12 @@ public final class QuorumPeers {
     /// Null unless this node is the controller.
     private @Nullable DiskAwareElections elections;
 
+    /// Null until this node has begun to open its partitions.
+    private @Nullable ElectionContext electionContext;
+
+    /// Null unless this node is the controller.
+    private @Nullable LeaderlessPartitions leaderless;
+
     QuorumPeers(Quorum quorum, QuorumContext context, Loop quorumLoop, Clock clock, MetadataCache metadataCache) {
         this.quorum = quorum;
         this.context = context;
@@ -115,6 +121,7 @@ public final class QuorumPeers {
         if (quorum.isController()) updateMembers(image);
         else context.peerAddresses().addMissing(image);
         if (diskQuotaMonitor != null) diskQuotaMonitor.onImage(image);
+        if (leaderless != null) leaderless.onImage(metadataCache.newest());
         requestHandler.completeWaitingFetches();
     }
 
@@ -162,6 +169,28 @@ public final class QuorumPeers {
         livenessMonitor = monitor;
         monitor.start();
         if (balanceContext != null) startBalancer(balanceContext);
+        if (electionContext != null) watchLeaderless(electionContext);
+    }
+
+    /// Elects leaders by their logs whenever this node is the controller, and responds to other controllers that
+    /// do. Thread-safe.
+    public void startElections(ElectionContext election) {
+        context.peerServer()
+                .registerHandler(
+                        PeerApi.LOG_POSITIONS,
+                        (caller, body) -> election.reporter()
+                                .report(body.getLong(), caller.connection().loop())
+                                .map(LogReport::encode));
+        quorumLoop.execute(() -> {
+            electionContext = election;
+            if (livenessMonitor != null) watchLeaderless(election);
+        });
+    }
+
+    private void watchLeaderless(ElectionContext election) {
+        var query = new LogQuery(context.nodeId(), quorumLoop, peerChannels, election.reporter());
+        leaderless = new LeaderlessPartitions(quorumLoop, clock, election, query::ask, quorum::tryDecide);
+        leaderless.onImage(metadataCache.newest());
     }
 
     /// Names the event loops on which heartbeats arrive. Thread-safe.
@@ -237,6 +266,8 @@ public final class QuorumPeers {
         diskQuotaMonitor = null;
         if (elections != null) elections.stop();
         elections = null;
+        if (leaderless != null) leaderless.stop();
+        leaderless = null;
         controllerLocator.invalidate(context.nodeId());
     }
 

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /// 4. Consumers here see only committed records: those below the leader's high watermark that are durable here.
 ///    They see nothing while this log starts before the leader's, since the two may differ there.
 /// 5. No tombstone or transaction marker is missing for a record in this log ([PurgeCheck]).
+/// 6. No committed record is truncated, unless the cluster has given it up ([TruncationGuard]).
 final class FollowerState {
 
     /// What to do after a fetch response has been applied.
@@ -64,6 +65,7 @@ final class FollowerState {
     private final Log log;
     private final PartitionLeadership leadership;
     private final PurgeCheck purgeCheck;
+    private final TruncationGuard truncationGuard;
     private final FetchedBacklog backlog = new FetchedBacklog();
     private int failures;
 
@@ -79,11 +81,17 @@ final class FollowerState {
     /// The size of the next batch if it did not fit into the last response, else 0.
     private int incompleteBatchBytes;
 
-    FollowerState(Partition partition, Log log, PartitionLeadership leadership, PurgeCheck purgeCheck) {
+    FollowerState(
+            Partition partition,
+            Log log,
+            PartitionLeadership leadership,
+            PurgeCheck purgeCheck,
+            TruncationGuard truncationGuard) {
         this.partition = partition;
         this.log = log;
         this.leadership = leadership;
         this.purgeCheck = purgeCheck;
+        this.truncationGuard = truncationGuard;
     }
 
     PartitionId id() {
@@ -114,6 +122,10 @@ final class FollowerState {
     /// Whether this replica is in the ISR or an eligible leader replica.
     boolean isInSyncOrEligible() {
         return partition.leadership().isInSyncOrEligible();
+    }
+
+    private boolean isVerified() {
+        return partition.state().isVerified(nodeId());
     }
 
     private boolean isInSync() {
@@ -155,6 +167,7 @@ final class FollowerState {
         if (restoration != null) return restoration;
         var obstacle = checkPurges(fetched.purgePoint());
         if (obstacle != null) return obstacle;
+        if (!isConfirmed) truncationGuard.forget(partition);
         isConfirmed = true;
         leaderHighWatermark = Math.max(leaderHighWatermark, fetched.highWatermark());
         leaderLogStart = Math.max(leaderLogStart, fetched.logStartOffset());
@@ -181,7 +194,7 @@ final class FollowerState {
             case WAIT -> new Action.Backoff("the purge point is being written");
             case START_ANEW -> {
                 // the leader purges only what is committed, so this node has not heard yet that it is out of sync
-                if (isInSyncOrEligible()) yield new Action.Backoff("the leader has purged what is missing here");
+                if (isVerified()) yield new Action.Backoff("the leader has purged what is missing here");
                 LOG.info(
                         "{}: copying the partition anew, because this replica ends at offset {}, and tombstones or"
                                 + " transaction markers up to offset {} have expired",
@@ -199,43 +212,33 @@ final class FollowerState {
     private Action onDiverged(FetchedPartition fetched) {
         // after an unclean election, the leader may have new records at offsets that this log has deleted
         boolean divergesBeforeStart = fetched.divergingEnd() >= 0 && fetched.divergingEnd() < log.startOffset();
-        if (divergesBeforeStart && !isInSyncOrEligible()) return new Action.Restart(0, null);
+        if (divergesBeforeStart && !isVerified())
+            return ifAllowed(new Action.Restart(0, null), fetched.divergingEnd(), fetched);
         var local = log.epochs().endOffsetFor(fetched.divergingEpoch(), log.endOffset());
         long common = local.epoch() == fetched.divergingEpoch() || local.endOffset() < 0
                 ? fetched.divergingEnd()
                 : local.endOffset();
         long end = local.endOffset() < 0 ? common : Math.min(common, local.endOffset());
-        return truncate(end);
+        return truncate(end, fetched);
     }
 
-    /// Truncates what the leader does not have. That includes committed records only after an unclean election;
-    /// then this node is neither in the ISR nor an eligible leader replica.
-    private Action truncate(long commonEnd) {
+    /// Truncates what the leader does not have.
+    private Action truncate(long commonEnd, FetchedPartition fetched) {
         long end = Math.max(commonEnd, log.startOffset());
         if (end >= log.endOffset()) {
             return new Action.Backoff(
                     "the logs diverge at %d, and this one ends at %d".formatted(commonEnd, log.endOffset()));
         }
-        if (end >= partition.highWatermark()) return truncation(end);
-        if (isInSyncOrEligible()) {
-            LOG.error(
-                    "{}: the leader has no records from offset {} on, but they are committed up to {}: not truncating",
-                    this,
-                    end,
-                    partition.highWatermark());
-            return new Action.Backoff("committed records are missing at the leader");
-        }
-        LOG.error(
-                "{}: offsets {} to {} were committed, and are lost because of an unclean leader election",
-                this,
-                end,
-                partition.highWatermark() - 1);
-        return truncation(end);
+        // compaction has removed records before `end` because of later records, which the leader does not have
+        boolean isCompacted = end < log.compactedEnd() && !isVerified();
+        return ifAllowed(isCompacted ? new Action.StartAnew() : new Action.Truncate(end), end, fetched);
     }
 
-    /// Compaction has removed records before `end` because of later records, which the leader does not have.
-    private Action truncation(long end) {
-        return end < log.compactedEnd() && !isInSyncOrEligible() ? new Action.StartAnew() : new Action.Truncate(end);
+    /// @param end from where on the leader lacks the records of this log
+    private Action ifAllowed(Action truncation, long end, FetchedPartition fetched) {
+        return truncationGuard.allows(partition, end, fetched.highWatermark())
+                ? truncation
+                : new Action.Backoff("the leader lacks records that may be committed");
     }
 
     private Action onOutOfRange(FetchedPartition fetched) {
@@ -246,7 +249,9 @@ final class FollowerState {
         if (fetched.logStartOffset() >= log.endOffset()) return restart(fetched);
         // in this response the high watermark field holds the leader's log end offset
         if (fetched.highWatermark() >= 0 && fetched.highWatermark() < log.endOffset()) {
-            return fetched.highWatermark() < log.startOffset() ? restart(fetched) : truncate(fetched.highWatermark());
+            return fetched.highWatermark() < log.startOffset()
+                    ? ifAllowed(restart(fetched), fetched.highWatermark(), fetched)
+                    : truncate(fetched.highWatermark(), fetched);
         }
         return new Action.Backoff("the leader does not have offset " + log.endOffset());
     }
@@ -305,10 +310,8 @@ final class FollowerState {
         return leaderEpoch >= lastEpoch() && leaderEpoch <= epoch();
     }
 
-    /// The leader epoch of the last record in this log, -1 when it is empty.
     private int lastEpoch() {
-        long end = log.endOffset();
-        return end > log.startOffset() ? log.epochs().epochOf(end - 1) : -1;
+        return partition.role().lastEpoch();
     }
 
     /// Up to which offset consumers may read from this follower.

@@ -42,7 +42,8 @@ record PartitionLeadership(int nodeId, PartitionState state, int minInSync) {
                 PartitionState.NO_LEADER,
                 state.leaderEpoch(),
                 state.partitionEpoch(),
-                state.move());
+                state.move(),
+                state.verification());
     }
 
     /// Whether the partition has only one replica, and stays on its node.

@@ -1,6 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.log.Log;
+import io.millrace.metadata.controller.LogPosition;
 import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
@@ -49,6 +50,21 @@ final class ReplicaRole {
         return followerState;
     }
 
+    LogPosition logPosition() {
+        return new LogPosition(
+                log.startOffset(),
+                log.endOffset(),
+                lastEpoch(),
+                partition.highWatermark(),
+                !partition.hasCorruptRecords());
+    }
+
+    /// The leader epoch of the last record in the log, -1 when it is empty.
+    int lastEpoch() {
+        long end = log.endOffset();
+        return end > log.startOffset() ? log.epochs().epochOf(end - 1) : -1;
+    }
+
     /// Applies a new leadership from the metadata image.
     void updateLeadership(PartitionLeadership newLeadership) {
         boolean isNewEpoch = !newLeadership.isOfEpoch(leadership.epoch());
@@ -83,12 +99,14 @@ final class ReplicaRole {
             if (partition.mirror().hasEpochsOfSource()) log.epochs().truncateFromEnd(log.endOffset());
             else log.epochs().assign(leadership.epoch(), log.endOffset());
             log.purges().lowerTo(log.endOffset()); // higher only after the unclean election of an incomplete copy
+            replication.truncationGuard().forget(partition);
             leaderState = new LeaderState(partition.id(), leadership, log.endOffset(), replication.runningNs());
         } else {
             partition.refuseAllWaiters(
                     new Refused(Errors.NOT_LEADER_OR_FOLLOWER, "this node does not lead the partition any more"));
             if (leadership.state().hasLeader() && replication.mayFollow(partition)) {
-                followerState = new FollowerState(partition, log, leadership, purgeCheck);
+                followerState =
+                        new FollowerState(partition, log, leadership, purgeCheck, replication.truncationGuard());
             }
         }
         replication.onEpochStart(partition);

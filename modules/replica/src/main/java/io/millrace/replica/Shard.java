@@ -1,5 +1,6 @@
 package io.millrace.replica;
 
+import io.millrace.metadata.controller.LogPosition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
@@ -13,7 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -171,6 +174,18 @@ public final class Shard {
     /// Every partition that is open on this shard.
     public List<Partition> partitions() {
         return localPartitions.open();
+    }
+
+    /// How far the logs go whose partitions have no leader. A replica that is not eligible is left out until its
+    /// records are durable, since it may be elected because of them.
+    public Map<PartitionId, LogPosition> leaderlessLogs() {
+        var logs = new LinkedHashMap<PartitionId, LogPosition>();
+        for (var partition : partitions()) {
+            if (partition.state().hasLeader() || partition.isOffline()) continue;
+            if (partition.leadership().isInSyncOrEligible() || partition.durableEnd() >= partition.logEndOffset())
+                logs.put(partition.id(), partition.role().logPosition());
+        }
+        return logs;
     }
 
     /// Applies a new metadata image: opens, updates and stops partitions of this node.

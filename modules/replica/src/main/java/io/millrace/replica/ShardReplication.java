@@ -54,6 +54,7 @@ final class ShardReplication {
     private final Supplier<Shards> shards;
     private final ReplicaFetchers fetchers;
     private final CorruptReplicas corruptReplicas;
+    private final TruncationGuard truncationGuard;
     private final UnopenedReplicas unopenedReplicas;
     private final RecordValidator recordValidator;
     private final RecordSchemas schemas;
@@ -94,6 +95,7 @@ final class ShardReplication {
         this.fetchers = new ReplicaFetchers(
                 loop, context, truncator, image, () -> shards.get().catchUpThrottle());
         this.corruptReplicas = new CorruptReplicas(context, loop);
+        this.truncationGuard = new TruncationGuard(context, loop, image);
         this.unopenedReplicas = new UnopenedReplicas(context, loop, image);
         this.schemas = context.schemas();
         this.recordValidator = new RecordValidator(context.codecs().scanners().take());
@@ -109,6 +111,10 @@ final class ShardReplication {
 
     ClusterImage image() {
         return image.get();
+    }
+
+    TruncationGuard truncationGuard() {
+        return truncationGuard;
     }
 
     RemoteLogUpdater remoteLogs() {
@@ -224,6 +230,7 @@ final class ShardReplication {
         replicatedPartitions.remove(partition);
         heldPartitions.remove(partition);
         corruptReplicas.onPartitionClosed(partition);
+        truncationGuard.forget(partition);
     }
 
     /// Whether a partition may start to follow its leader: not while it has corrupt records that another replica

@@ -127,7 +127,7 @@ public final class Shards {
         return execute(target.loop(), work);
     }
 
-    static boolean execute(Loop target, Runnable work) {
+    public static boolean execute(Loop target, Runnable work) {
         try {
             target.execute(work);
             return true;

@@ -94,6 +94,7 @@ final class UnopenedReplicas {
         var inSync = others(state.inSync());
         if (!inSync.isEmpty()) return inSync;
         return others(state.eligibleLeaders().stream()
+                .filter(state::isVerified)
                 .filter(id -> image.get().node(id).filter(Node::isActive).isPresent())
                 .toList());
     }

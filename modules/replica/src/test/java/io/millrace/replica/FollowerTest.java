@@ -4,9 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.millrace.metadata.controller.ControllerResponse.AlteredIsr;
+import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
+import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
+import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.Verification;
 import io.millrace.model.PurgePoint;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.rpc.DurableOffset;
@@ -130,6 +137,57 @@ class FollowerTest extends ReplicationTest {
         leads(2, 3, List.of(2));
         diverged(1, 0);
         assertEquals(0, partition().logEndOffset(), "an unclean leader election lost them");
+    }
+
+    @Test
+    void committedRecordsStayUntilTheMetadataGivesThemUp() {
+        fetched(batch(0, 1), 3, 0);
+        leadsAlone(2, Verification.NONE);
+        diverged(1, 0);
+        assertEquals(3, partition().logEndOffset());
+        acceptComparison(2);
+
+        leadsAlone(4, Verification.NONE);
+        diverged(1, 0);
+        assertEquals(3, partition().logEndOffset(), "the logs are in conflict");
+        assertEquals(0, peers.pendingCommands());
+
+        leadsAlone(5, new Verification(List.of(), List.of(), 5));
+        diverged(1, 0);
+        assertEquals(0, partition().logEndOffset());
+    }
+
+    @Test
+    void anEarlierUncleanElectionDoesNotGiveUpLaterRecords() {
+        fetched(batch(0, 1), 3, 0);
+        fetched(batch(3, 1), 6, 3);
+        leadsAlone(2, new Verification(List.of(), List.of(), 1));
+        diverged(1, 0);
+        assertEquals(6, partition().logEndOffset());
+    }
+
+    @Test
+    void aReplicaThatMissedTheElectionOffersItsRecordsBeforeItTruncates() {
+        fetched(batch(0, 1), 0, 0);
+        var missed = Verification.NONE.withUncompared(List.of(1));
+        leadsAlone(2, missed);
+        diverged(1, 0);
+        assertEquals(3, partition().logEndOffset());
+        acceptComparison(2);
+        leadsAlone(4, missed);
+        diverged(1, 0);
+        assertEquals(0, partition().logEndOffset());
+    }
+
+    private void leadsAlone(int epoch, Verification verification) {
+        fixture.change(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.VERIFIED_REPLICAS.number()));
+        var state = new PartitionState(BOTH, List.of(2), List.of(), 2, epoch, epoch).with(verification);
+        fixture.change(new PartitionChanged(ReplicaFixture.ORDERS, 0, state));
+    }
+
+    private void acceptComparison(int epoch) {
+        assertEquals(new RequestComparison(List.of(new DisputedEpoch(ORDERS, epoch))), peers.pendingCommand());
+        peers.respond(new IsrAltered(List.of(new AlteredIsr(ORDERS, Errors.NONE, null))));
     }
 
     /// The partition has started over, and its leader has new records from offset 0 on.

@@ -39,6 +39,9 @@ public enum PeerApi {
     STREAM_HEARTBEAT(20024),
     /// A [StreamReport] of a follower. One-way: there is no response.
     STREAM_REPORT(20025),
+
+    /// How far the logs of a node go, for the partitions without a leader.
+    LOG_POSITIONS(20026),
     /// What a node can contribute to a new metadata quorum.
     DESCRIBE_SURVIVOR(20030),
     /// Makes a node leave its metadata quorum for a new one.

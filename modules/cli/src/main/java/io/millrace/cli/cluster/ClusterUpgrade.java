@@ -48,7 +48,10 @@ final class ClusterUpgrade extends AdminCommand {
             "topics can keep their records in an object store",
             "links copy topics from other clusters and from RabbitMQ",
             "leaders push records to their followers",
-            "Kafka Streams applications can use streams groups");
+            "Kafka Streams applications can use streams groups",
+            "restarted replicas lead only after their logs were compared; unclean.leader.election.enable takes effect");
+
+    private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 
     /// What the nodes support if they run the release of this command.
     static final int HIGHEST_LEVEL = CHANGES.size() + 1;
@@ -73,6 +76,8 @@ final class ClusterUpgrade extends AdminCommand {
             var accessControl = AccessControlStart.describe(NodeAccessSettings.read(admin));
             if (!accessControl.isEmpty()) changes.add(accessControl);
         }
+        if (from < UNCLEAN_ELECTIONS_LEVEL && to >= UNCLEAN_ELECTIONS_LEVEL)
+            changes.addAll(UncleanElectionStart.describe(admin));
         if (levels.get().canRise()) raise(admin, to);
         if (json) print(Json.object("from", from, "to", to, "changes", changes, "dryRun", dryRun));
         else printText(from, to, changes);

@@ -11,6 +11,8 @@ import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.controller.ConfigCommand.NewConfigs;
 import io.millrace.metadata.controller.ConfigCommand.Op;
+import io.millrace.metadata.controller.ReplicaCommand.ComparedLogs;
+import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
 import io.millrace.metadata.controller.ReplicaCommand.IsrChange;
 import io.millrace.metadata.controller.ReplicaCommand.IsrMember;
@@ -68,6 +70,34 @@ final class CommandValueCodecs {
                 in.number(),
                 in.number(),
                 in.list(() -> new IsrMember(in.number(), in.longNumber())));
+    }
+
+    static void write(DisputedEpoch disputed, FieldWriter out) {
+        ValueCodecs.write(disputed.partition(), out);
+        out.number(disputed.leaderEpoch());
+    }
+
+    static DisputedEpoch disputedEpoch(FieldReader in) {
+        return new DisputedEpoch(ValueCodecs.partitionId(in), in.number());
+    }
+
+    static void write(ComparedLogs compared, FieldWriter out) {
+        ValueCodecs.write(compared.partition(), out);
+        out.number(compared.partitionEpoch());
+        out.number(compared.leader());
+        out.flag(compared.isUnclean());
+        ValueCodecs.ids(compared.stale(), out);
+        ValueCodecs.ids(compared.absent(), out);
+    }
+
+    static ComparedLogs comparedLogs(FieldReader in) {
+        return new ComparedLogs(
+                ValueCodecs.partitionId(in),
+                in.number(),
+                in.number(),
+                in.flag(),
+                ValueCodecs.ids(in),
+                ValueCodecs.ids(in));
     }
 
     static void write(ReturnedReplica replica, FieldWriter out) {

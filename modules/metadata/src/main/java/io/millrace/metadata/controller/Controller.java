@@ -23,11 +23,13 @@ import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
+import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.MoveReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
 import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
+import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.controller.TopicCommand.AddDeadLetterSources;
 import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
@@ -82,6 +84,8 @@ public final class Controller {
             case ResetCorruptReplicas reset -> CorruptReplicaReset.reset(image, reset);
             case ReportLostReplicas report -> LostReplicas.report(image, report);
             case ReportReturnedReplicas report -> LostReplicas.restore(image, report);
+            case RequestComparison request -> ReplicaComparisonRules.request(image, request);
+            case ElectByLogs elect -> ReplicaComparisonRules.elect(image, elect);
             case ElectLeaders elect -> LeaderElections.elect(image, elect);
             case ReassignPartitions reassign ->
                 BalancingMoves.keepFactors(image, ReassignmentRules.reassign(image, reassign));

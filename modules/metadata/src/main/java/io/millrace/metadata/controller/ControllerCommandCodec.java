@@ -24,11 +24,13 @@ import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.AlterIsr;
+import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.MoveReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReassignPartitions;
 import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
+import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.controller.ReplicaCommand.ResetCorruptReplicas;
 import io.millrace.metadata.controller.StoreCommand.AdvanceStoreClock;
 import io.millrace.metadata.controller.StoreCommand.UpdateRemoteLogs;
@@ -89,6 +91,7 @@ public final class ControllerCommandCodec {
                     DeleteExpiredTokens _ -> ClusterLevel.MULTI_TENANCY;
             case ReportLostReplicas _, ReportReturnedReplicas _ -> ClusterLevel.LOG_DIRECTORIES;
             case AddDeadLetterSources _, ReportScannedDeadLetters _ -> ClusterLevel.PROVENANCE;
+            case RequestComparison _, ElectByLogs _ -> ClusterLevel.VERIFIED_REPLICAS;
             case LinkCommand _ -> ClusterLevel.LINKS;
             case StoreCommand _ -> ClusterLevel.OBJECT_STORAGE;
             case ElectLeaders election
@@ -153,6 +156,14 @@ public final class ControllerCommandCodec {
                 CommandValueCodecs.write(kind, out);
                 out.optional(partitions, list -> out.list(list, partition -> ValueCodecs.write(partition, out)));
                 yield 9;
+            }
+            case RequestComparison(var partitions) -> {
+                out.list(partitions, disputed -> CommandValueCodecs.write(disputed, out));
+                yield 34;
+            }
+            case ElectByLogs(var partitions) -> {
+                out.list(partitions, compared -> CommandValueCodecs.write(compared, out));
+                yield 35;
             }
             case SetVoters(var voters) -> {
                 ValueCodecs.ids(voters, out);
@@ -355,6 +366,8 @@ public final class ControllerCommandCodec {
             case 33 ->
                 new ReportReturnedReplicas(
                         in.number(), in.uuid(), in.list(() -> CommandValueCodecs.returnedReplica(in)));
+            case 34 -> new RequestComparison(in.list(() -> CommandValueCodecs.disputedEpoch(in)));
+            case 35 -> new ElectByLogs(in.list(() -> CommandValueCodecs.comparedLogs(in)));
             case 42 -> new UpdateRemoteLogs(in.number(), in.list(() -> CommandValueCodecs.remoteLogChange(in)));
             case 43 -> new AdvanceStoreClock(RemoteLogCodec.clock(in));
             case 44 -> new StoreCommand.CompleteRestore();

@@ -180,7 +180,8 @@ public final class FollowedTopics {
                 state.leader(),
                 Math.addExact(sourceEpoch, RecoveredMetadata.EPOCH_GAP),
                 partitionEpoch,
-                state.move());
+                state.move(),
+                state.verification());
     }
 
     private void followRemoteLogs(Uuid topic) {

@@ -66,7 +66,7 @@ final class IsrChangeRules {
     /// A leader that cannot open its log for now leaves itself out, so that one of the others leads. It stays an
     /// eligible leader if they are too few. All of them must have every committed record.
     private static boolean canTakeOver(List<Integer> members, PartitionState state) {
-        return !members.isEmpty() && LeaderAndIsrRules.completeReplicas(state).containsAll(members);
+        return !members.isEmpty() && members.stream().allMatch(state::isVerified);
     }
 
     /// A node that has resigned may stay in the ISR, but not join it.

@@ -1,12 +1,15 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.controller.ReplicaCommand.ComparedLogs;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReplicaMove;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.Verification;
 import io.millrace.metadata.placement.NodeFitness;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,6 +28,9 @@ import java.util.stream.Stream;
 /// only while at least [MinInSyncReplicas#of] replicas are in sync, and only to an offset that all of them have.
 /// If a replica leaves the ISR and fewer remain, the high watermark stops. So this replica still has all committed
 /// records, and stays eligible until enough replicas are in sync again.
+///
+/// That assumes that disks keep their records. So a replica whose node has restarted is not elected here, but by a
+/// [ReplicaComparison].
 ///
 /// Invariant: the leader is live and in sync, and no replica in sync has a better [NodeFitness].
 /// Among equals, the current leader stays.
@@ -102,23 +108,52 @@ final class LeaderAndIsrRules {
         return nextState(topic, state, Replicas.of(state), inSync, complete);
     }
 
-    /// The state after `replica` was found to have all committed records.
+    /// The state after the disk of `replica` has returned, which had all committed records.
     PartitionState withCompleteReplica(Topic topic, PartitionState state, int replica) {
         var complete = completeReplicas(state);
         complete.add(replica);
-        return nextState(topic, state, Replicas.of(state), state.inSync(), complete);
+        return withUnverified(topic, state, complete, List.of(replica));
+    }
+
+    /// The state in which these replicas are out of the ISR, and lead only after a [ReplicaComparison].
+    PartitionState withUnverified(Topic topic, PartitionState state, Collection<Integer> replicas) {
+        return withUnverified(topic, state, completeReplicas(state), replicas);
+    }
+
+    private PartitionState withUnverified(
+            Topic topic, PartitionState state, Set<Integer> complete, Collection<Integer> replicas) {
+        // a recovery has given up the records of the replicas that are not eligible
+        boolean isRecovered = !state.hasLeader() && state.verification().uncleanEpoch() == state.leaderEpoch();
+        boolean canCompare = (isRecovered ? complete : state.replicas()).size() > 1
+                && image.level().includes(ClusterLevel.VERIFIED_REPLICAS);
+        var verification = canCompare ? state.verification().withUnverified(replicas) : state.verification();
+        var inSync =
+                state.inSync().stream().filter(id -> !replicas.contains(id)).toList();
+        return nextState(topic, state, new Replicas(state.replicas(), state.move(), verification), inSync, complete);
+    }
+
+    /// The state after a [ReplicaComparison].
+    PartitionState withComparedLogs(Topic topic, PartitionState state, ComparedLogs result) {
+        if (result.isUnclean()) return withUncleanLeader(topic, state, result.leader());
+        var complete = completeReplicas(state);
+        result.stale().forEach(complete::remove);
+        var verification = state.verification().withUncompared(result.absent());
+        var replicas = new Replicas(state.replicas(), state.move(), verification);
+        return nextState(topic, state, replicas, List.of(result.leader()), complete);
     }
 
     /// The state after an unclean election. Records that only other replicas had are lost, so none of them is in
     /// sync or eligible any more.
     PartitionState withUncleanLeader(Topic topic, PartitionState state, int leader) {
-        return nextState(topic, state, Replicas.of(state), List.of(leader), List.of(leader));
+        return nextState(topic, state, Replicas.of(state), List.of(leader), List.of(leader))
+                .asUnclean(image.level());
     }
 
     /// The state after all records were given up: the partition has only new replicas, and the first one leads.
     PartitionState withNewReplicas(Topic topic, PartitionState state, List<Integer> replicas) {
         var leader = List.of(replicas.getFirst());
-        return nextState(topic, state, new Replicas(replicas, ReplicaMove.NONE), leader, leader);
+        return nextState(topic, state, new Replicas(replicas, ReplicaMove.NONE, Verification.NONE), leader, leader)
+                .asUnclean(image.level());
     }
 
     /// The state with a reassignment from the replicas `original` to `target`. It is already complete if no
@@ -132,7 +167,7 @@ final class LeaderAndIsrRules {
                 .toList();
         var replicas = Stream.concat(target.stream(), removing.stream()).toList();
         var move = new ReplicaMove(original, removing);
-        return nextState(topic, state, new Replicas(replicas, move), state.inSync(), complete);
+        return nextState(topic, state, new Replicas(replicas, move, state.verification()), state.inSync(), complete);
     }
 
     /// Whether a live replica other than `replica` has all records below the high watermark.
@@ -147,11 +182,11 @@ final class LeaderAndIsrRules {
         return complete;
     }
 
-    /// The replicas of a partition, and their reassignment.
-    private record Replicas(List<Integer> ids, ReplicaMove move) {
+    /// The replicas of a partition, their reassignment, and what is known about their logs.
+    private record Replicas(List<Integer> ids, ReplicaMove move, Verification verification) {
 
         static Replicas of(PartitionState state) {
-            return new Replicas(state.replicas(), state.move());
+            return new Replicas(state.replicas(), state.move(), state.verification());
         }
     }
 
@@ -167,7 +202,7 @@ final class LeaderAndIsrRules {
         int minBefore = MinInSyncReplicas.of(image, topic.name(), next);
         int minAfter = MinInSyncReplicas.of(image, topic.name(), next.target().size());
         if (ReassignmentRules.isComplete(next, minBefore, minAfter)) {
-            var target = new Replicas(next.target(), ReplicaMove.NONE);
+            var target = new Replicas(next.target(), ReplicaMove.NONE, next.verification());
             next = withLeaderAndIsr(topic, next, target, next.inSync(), completeReplicas(next));
         }
         return next.equals(state) ? state : next.asSuccessorOf(state);
@@ -190,8 +225,9 @@ final class LeaderAndIsrRules {
             inSync = List.of();
         } else if (leader == PartitionState.NO_LEADER) {
             // No live replica is in sync: elect an eligible one, which becomes the only member of the ISR.
-            leader = eligibility.bestLeader(
-                    replicas.ids().stream().filter(complete::contains).toList(), state.leader());
+            var unverified = replicas.verification().unverified();
+            var verified = replicas.ids().stream().filter(id -> complete.contains(id) && !unverified.contains(id));
+            leader = eligibility.bestLeader(verified.toList(), state.leader());
             inSync = leader == PartitionState.NO_LEADER ? List.of() : List.of(leader);
         }
         var next = new PartitionState(
@@ -208,6 +244,7 @@ final class LeaderAndIsrRules {
                 && replicas.ids().equals(state.replicas());
         return isUnconfirmed
                 ? next.asUnconfirmed()
-                : next.withEligibleLeaders(complete, MinInSyncReplicas.of(image, topic.name(), next));
+                : next.withEligibleLeaders(complete, MinInSyncReplicas.of(image, topic.name(), next))
+                        .with(replicas.verification());
     }
 }

@@ -138,6 +138,11 @@ public final class LeaderElections {
                     Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE,
                     "The recovered cluster has not read the newest backup in its object store yet;"
                             + " the logs of the nodes say why");
+        if (kind != Election.PREFERRED && state.eligibleLeaders().stream().anyMatch(eligibility::isLive))
+            return new ElectedLeader(
+                    partition,
+                    Errors.ELECTION_NOT_NEEDED,
+                    "The partition gets a leader as soon as its logs are compared; see election.restart.wait.ms");
         var next = switch (kind) {
             case PREFERRED -> electPreferred(state, withSpace, reports);
             case UNCLEAN -> electUnclean(topic, state, reports);

@@ -80,7 +80,7 @@ final class NodeRules {
             boolean maybeLostRecords = !command.hasLostNothing() && acknowledgesBeforeFsync(image, topic, command);
             return maybeLostRecords && hasOtherCompleteReplica(state, id)
                     ? isrRules.withLostReplica(topic, state, id)
-                    : isrRules.withCurrentNodes(topic, state);
+                    : isrRules.withUnverified(topic, state, List.of(id));
         });
     }
 

@@ -45,7 +45,8 @@ public final class RecoveredMetadata {
         records.add(new VotersChanged(List.of(voter)));
         for (var node : last.nodes()) records.add(new NodeRegistered(node.withState(NodeState.FENCED)));
         int epochGap = Math.multiplyExact(gaps, EPOCH_GAP);
-        records.addAll(new LeaderAndIsrRules(last).applyToAll((_, state) -> recover(state, survivors, epochGap)));
+        records.addAll(new LeaderAndIsrRules(last)
+                .applyToAll((_, state) -> recover(state, survivors, epochGap).asUnclean(last.level())));
         records.addAll(AdoptedTopics.begin(last));
         return last.after(records, last.index());
     }

@@ -77,6 +77,46 @@ public sealed interface ReplicaCommand extends ControllerCommand {
     /// @param partitionEpoch the partition epoch in which the partition lost its last complete replica, this one
     record ReturnedReplica(PartitionId partition, int partitionEpoch) {}
 
+    /// Asks for a [ReplicaComparison], because a follower has records that its leader lacks. The partitions have no
+    /// leader until then. Response: [ControllerResponse.IsrAltered], one item per partition.
+    record RequestComparison(List<DisputedEpoch> partitions) implements ReplicaCommand {
+
+        public RequestComparison {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /// @param leaderEpoch in which the leader lacks records; nothing changes in another epoch
+    record DisputedEpoch(PartitionId partition, int leaderEpoch) {}
+
+    /// Applies the results of [ReplicaComparison]s. Response: [ControllerResponse.IsrAltered], one item per partition.
+    record ElectByLogs(List<ComparedLogs> partitions) implements ReplicaCommand {
+
+        public ElectByLogs {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /// The result of a [ReplicaComparison]. It applies only in this partition epoch.
+    ///
+    /// @param leader    [PartitionState#NO_LEADER] if the partition has to wait for an absent replica
+    /// @param isUnclean whether records are given up
+    /// @param stale     the eligible leaders that lack committed records
+    /// @param absent    the replicas that did not take part
+    record ComparedLogs(
+            PartitionId partition,
+            int partitionEpoch,
+            int leader,
+            boolean isUnclean,
+            List<Integer> stale,
+            List<Integer> absent) {
+
+        public ComparedLogs {
+            stale = List.copyOf(stale);
+            absent = List.copyOf(absent);
+        }
+    }
+
     /// Requests leader elections. Response: [ControllerResponse.LeadersElected].
     ///
     /// @param partitions null for all, which is allowed only with [Election#PREFERRED]

@@ -177,7 +177,9 @@ final class RewindRules {
         records.add(new MirrorSet(topic.id(), topic.mirror().with(MirrorState.TRUNCATING)));
         for (var id : topic.partitions())
             records.add(new PartitionChanged(
-                    topic.id(), id.index(), image.partition(id).orElseThrow().nextEpoch()));
+                    topic.id(),
+                    id.index(),
+                    image.partition(id).orElseThrow().nextEpoch().asUnclean(image.level())));
         return ControllerResult.done(records);
     }
 

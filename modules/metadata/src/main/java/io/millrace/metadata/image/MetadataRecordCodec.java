@@ -52,6 +52,9 @@ public final class MetadataRecordCodec {
     /// The version of [PartitionCreated] and [PartitionChanged] with a reassignment.
     private static final int REASSIGNMENT_VERSION = 3;
 
+    /// The same with a [Verification] too.
+    private static final int VERIFICATION_VERSION = 4;
+
     private static final long HASH_SEED = 0xcbf29ce484222325L;
     private static final long HASH_FACTOR = 0x100000001b3L;
 
@@ -85,26 +88,26 @@ public final class MetadataRecordCodec {
         var body = new FieldWriter();
         int type = writeBody(record, body);
         out.unsignedByte(type);
-        out.unsignedByte(isOfReassigningPartition(record) ? REASSIGNMENT_VERSION : version(type));
+        out.unsignedByte(version(record, type));
         out.nested(body);
     }
 
-    /// Partitions are written without the fields of a reassignment while there is none. So releases that do not
-    /// know reassignments read them, and compute the same hash of the image.
-    private static boolean isOfReassigningPartition(MetadataRecord record) {
+    private static int version(MetadataRecord record, int type) {
         return switch (record) {
-            case PartitionCreated created -> created.state().isReassigning();
-            case PartitionChanged changed -> changed.state().isReassigning();
-            default -> false;
+            case PartitionCreated created -> version(created.state());
+            case PartitionChanged changed -> version(changed.state());
+            default -> version(type);
         };
     }
 
-    private static void write(PartitionState state, FieldWriter out) {
-        if (state.isReassigning()) ValueCodecs.writeWithMove(state, out);
-        else ValueCodecs.write(state, out);
+    /// Partitions are written without the fields that they do not use. So releases that do not know these fields
+    /// read them, and compute the same hash of the image.
+    private static int version(PartitionState state) {
+        if (!state.verification().equals(Verification.NONE)) return VERIFICATION_VERSION;
+        return state.isReassigning() ? REASSIGNMENT_VERSION : 2;
     }
 
-    /// The version in which records of a type are written, unless they need [#REASSIGNMENT_VERSION]. When it is
+    /// The version in which records of a type are written, unless they need more fields. When it is
     /// increased, [ImageHashed] needs a new version too, and its old versions must be read as
     /// [ImageHashed#UNKNOWN_HASH], because the hash covers encoded records.
     private static int version(int type) {
@@ -112,6 +115,13 @@ public final class MetadataRecordCodec {
             case 2, 4, 5 -> 2;
             default -> 1;
         };
+    }
+
+    private static void write(PartitionState state, FieldWriter out) {
+        int version = version(state);
+        if (version >= REASSIGNMENT_VERSION) ValueCodecs.writeWithMove(state, out);
+        else ValueCodecs.write(state, out);
+        if (version == VERIFICATION_VERSION) ValueCodecs.write(state.verification(), out);
     }
 
     /// Returns the record's type id. Type ids are never reused.
@@ -295,11 +305,12 @@ public final class MetadataRecordCodec {
 
     /// The newest version that this release reads.
     private static int lastVersion(int type) {
-        return type == 4 || type == 5 ? REASSIGNMENT_VERSION : version(type);
+        return type == 4 || type == 5 ? VERIFICATION_VERSION : version(type);
     }
 
     private static PartitionState state(int version, FieldReader in) {
-        return version == REASSIGNMENT_VERSION ? ValueCodecs.stateWithMove(in) : ValueCodecs.state(in);
+        var state = version >= REASSIGNMENT_VERSION ? ValueCodecs.stateWithMove(in) : ValueCodecs.state(in);
+        return version == VERIFICATION_VERSION ? state.with(ValueCodecs.verification(in)) : state;
     }
 
     private static MetadataRecord readBody(int type, int version, FieldReader in) {

@@ -17,6 +17,7 @@ import java.util.List;
 ///                       the leader
 /// @param partitionEpoch  incremented with every change of this state
 /// @param move            the reassignment in progress, or [ReplicaMove#NONE]
+/// @param verification    which logs have yet to be compared, and when records were given up
 public record PartitionState(
         List<Integer> replicas,
         List<Integer> inSync,
@@ -24,7 +25,8 @@ public record PartitionState(
         int leader,
         int leaderEpoch,
         int partitionEpoch,
-        ReplicaMove move) {
+        ReplicaMove move,
+        Verification verification) {
 
     public static final int NO_LEADER = -1;
 
@@ -32,6 +34,18 @@ public record PartitionState(
         replicas = List.copyOf(replicas);
         inSync = List.copyOf(inSync);
         eligibleLeaders = List.copyOf(eligibleLeaders);
+    }
+
+    /// A partition with nothing to verify.
+    public PartitionState(
+            List<Integer> replicas,
+            List<Integer> inSync,
+            List<Integer> eligibleLeaders,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            ReplicaMove move) {
+        this(replicas, inSync, eligibleLeaders, leader, leaderEpoch, partitionEpoch, move, Verification.NONE);
     }
 
     /// A partition whose replicas are not being reassigned.
@@ -68,7 +82,7 @@ public record PartitionState(
                 : replicas.stream()
                         .filter(id -> complete.contains(id) && !inSync.contains(id))
                         .toList();
-        return new PartitionState(replicas, inSync, eligible, leader, leaderEpoch, partitionEpoch, move);
+        return new PartitionState(replicas, inSync, eligible, leader, leaderEpoch, partitionEpoch, move, verification);
     }
 
     /// Whether this is a new partition with one replica, whose node has not confirmed yet that it leads. The
@@ -82,13 +96,33 @@ public record PartitionState(
 
     /// This state of a partition with one replica, as [#isUnconfirmed].
     public PartitionState asUnconfirmed() {
-        return new PartitionState(replicas, inSync, inSync, leader, leaderEpoch, partitionEpoch, move);
+        return new PartitionState(replicas, inSync, inSync, leader, leaderEpoch, partitionEpoch, move, verification);
     }
 
     /// The state after the leader of this [#isUnconfirmed] partition has confirmed it.
     public PartitionState confirmed() {
-        return new PartitionState(replicas, inSync, List.of(), leader, leaderEpoch, partitionEpoch, move)
+        return new PartitionState(replicas, inSync, List.of(), leader, leaderEpoch, partitionEpoch, move, verification)
                 .asSuccessorOf(this);
+    }
+
+    /// This state with as much of `next` as applies to its replicas.
+    public PartitionState with(Verification next) {
+        var limited = next.limitedTo(replicas, inSync, eligibleLeaders);
+        return new PartitionState(
+                replicas, inSync, eligibleLeaders, leader, leaderEpoch, partitionEpoch, move, limited);
+    }
+
+    /// This state, with the note that committed records were given up when its leader epoch began.
+    public PartitionState asUnclean(ClusterLevel level) {
+        if (!level.includes(ClusterLevel.VERIFIED_REPLICAS)) return this;
+        return with(new Verification(verification.unverified(), List.of(), leaderEpoch));
+    }
+
+    /// Whether a replica is known to have all committed records, so that it can lead at once.
+    public boolean isVerified(int replica) {
+        return inSync.contains(replica)
+                || (eligibleLeaders.contains(replica)
+                        && !verification.unverified().contains(replica));
     }
 
     public boolean hasLeader() {
@@ -146,11 +180,13 @@ public record PartitionState(
 
     /// This state with another in-sync replica as leader.
     public PartitionState withLeader(int leader) {
-        return new PartitionState(replicas, inSync, eligibleLeaders, leader, leaderEpoch, partitionEpoch, move)
+        return new PartitionState(
+                        replicas, inSync, eligibleLeaders, leader, leaderEpoch, partitionEpoch, move, verification)
                 .asSuccessorOf(this);
     }
 
     private PartitionState withEpochs(int leaderEpoch, int partitionEpoch) {
-        return new PartitionState(replicas, inSync, eligibleLeaders, leader, leaderEpoch, partitionEpoch, move);
+        return new PartitionState(
+                replicas, inSync, eligibleLeaders, leader, leaderEpoch, partitionEpoch, move, verification);
     }
 }

@@ -67,6 +67,16 @@ public final class ValueCodecs {
                 ids(in), ids(in), ids(in), in.number(), in.number(), in.number(), new ReplicaMove(ids(in), ids(in)));
     }
 
+    static void write(Verification verification, FieldWriter out) {
+        ids(verification.unverified(), out);
+        ids(verification.uncompared(), out);
+        out.number(verification.uncleanEpoch());
+    }
+
+    static Verification verification(FieldReader in) {
+        return new Verification(ids(in), ids(in), in.number());
+    }
+
     static void write(TopicView view, FieldWriter out) {
         out.uuid(view.id());
         out.text(view.name());

@@ -167,6 +167,9 @@ class ControllerCommandCodecTest {
                     1,
                     List.of(new IsrChange(ORDERS_3, 4, 5, List.of(new IsrMember(1, -1), new IsrMember(2, 1L << 62))))),
             new ResetCorruptReplicas(2, List.of(ORDERS_3, new PartitionId(ID, 4))),
+            new ReplicaCommand.RequestComparison(List.of(new ReplicaCommand.DisputedEpoch(ORDERS_3, 7))),
+            new ReplicaCommand.ElectByLogs(
+                    List.of(new ReplicaCommand.ComparedLogs(ORDERS_3, 7, 1, true, List.of(2), List.of(3, 4)))),
             new ReportLostReplicas(2, ID, List.of(ORDERS_3, new PartitionId(ID, 4))),
             new ReportReturnedReplicas(2, ID, List.of(new ReturnedReplica(ORDERS_3, 5))),
             new ElectLeaders(Election.PREFERRED, null),

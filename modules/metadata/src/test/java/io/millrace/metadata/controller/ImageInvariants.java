@@ -73,7 +73,7 @@ final class ImageInvariants {
             assertEquals(state.leader(), electorate.bestLeader(state.inSync(), state.leader()), message);
         } else {
             assertTrue(
-                    complete.stream().noneMatch(electorate::isLive),
+                    complete.stream().filter(state::isVerified).noneMatch(electorate::isLive),
                     () -> "an eligible leader was not elected: " + message);
         }
     }

@@ -11,6 +11,7 @@ import io.millrace.metadata.controller.ControllerResponse.ElectedLeader;
 import io.millrace.metadata.controller.ControllerResponse.LeadersElected;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
@@ -73,7 +74,9 @@ class LeaderElectionsTest {
         cluster.activate(2);
         assertEquals(PartitionState.NO_LEADER, cluster.state("bills").leader());
         assertEquals(List.of(new ElectedLeader(BILLS, Errors.NONE, null)), elect(Election.UNCLEAN, BILLS));
-        assertEquals(new PartitionState(List.of(2, 3), List.of(2), List.of(), 2, 3, 3), cluster.state("bills"));
+        assertEquals(
+                new PartitionState(List.of(2, 3), List.of(2), List.of(), 2, 3, 3).asUnclean(ClusterLevel.NEWEST),
+                cluster.state("bills"));
     }
 
     /// Its node may have lost the disk. The others would delete their records to become like it.

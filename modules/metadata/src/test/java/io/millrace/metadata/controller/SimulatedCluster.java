@@ -42,6 +42,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.model.PartitionId;
@@ -49,6 +50,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -293,6 +295,24 @@ final class SimulatedCluster {
 
     private void activate(SimulatedNode node) {
         if (node.isRunning()) execute(new ActivateNode(node.id(), node.incarnation()));
+        for (var topic : image().topics().stream()
+                .sorted(Comparator.comparing(Topic::id))
+                .toList())
+            for (int i = 0; i < topic.partitions().size(); i++) compareReplicas(new PartitionId(topic.id(), i));
+    }
+
+    /// These logs have no epochs, so only the eligible leaders take part.
+    private void compareReplicas(PartitionId partition) {
+        if (!ReplicaComparison.isNeeded(image(), partition, false)) return;
+        var logs = new HashMap<Integer, LogPosition>();
+        for (int id : image().partition(partition).orElseThrow().eligibleLeaders()) {
+            var node = nodes.get(id);
+            if (node != null && !image().node(id).orElseThrow().isFenced())
+                logs.put(id, new LogPosition(0, node.log(partition).length(), -1, 0, true));
+        }
+        var result = new ReplicaComparison(image(), partition, logs).decide(false, true);
+        execute(new ReplicaCommand.ElectByLogs(List.of(result.orElseThrow())));
+        assertTrue(image().partition(partition).orElseThrow().hasLeader());
     }
 
     private void shutDown(SimulatedNode node) {

@@ -37,6 +37,7 @@ class ClusterLevelTest {
         assertEquals(14, ClusterLevel.LINKS.number());
         assertEquals(15, ClusterLevel.PUSHED_REPLICATION.number());
         assertEquals(16, ClusterLevel.STREAMS_GROUPS.number());
+        assertEquals(17, ClusterLevel.VERIFIED_REPLICAS.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 

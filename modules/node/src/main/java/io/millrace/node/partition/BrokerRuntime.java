@@ -22,6 +22,7 @@ import io.millrace.queue.delay.DelayRuntime;
 import io.millrace.queue.sharestate.DeadLetterScans;
 import io.millrace.queue.sharestate.ShareCoordinator;
 import io.millrace.quorum.BalanceContext;
+import io.millrace.quorum.ElectionContext;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.CompactionScheduler;
 import io.millrace.replica.PerShard;
@@ -164,6 +165,9 @@ public record BrokerRuntime(
         PartitionTasks.startRetention(shards, config.retentionCheckInterval());
         PartitionTasks.startIdleFlush(shards);
         quorum.peers().watchLoops(loops);
+        quorum.peers()
+                .startElections(
+                        new ElectionContext(configs::serverValues, configs::topicValues, new LeaderlessLogs(shards)));
         new ExpiredTokenDeletion(quorum, configs, context.clock(), loops.getFirst()).start();
         for (var directory : context.logDirectories().all()) {
             new CompactionScheduler(shards, context, directory).start();

@@ -1,0 +1,19 @@
+package io.millrace.metadata.controller;
+
+/// How far the log of a replica goes, as its node reports it for a [ReplicaComparison].
+///
+/// @param lastEpoch     the leader epoch of the last record; -1 if there is none
+/// @param highWatermark what the replica knows to be committed; more may be
+/// @param isIntact      whether none of the records is known to be corrupt
+public record LogPosition(long startOffset, long endOffset, int lastEpoch, long highWatermark, boolean isIntact) {
+
+    /// Whether this log makes a better leader. As in Raft, a log with a later last epoch, or a longer log with the
+    /// same, has all committed records of the other log. A later start offset shows a deletion that the other log
+    /// has missed.
+    boolean isAheadOf(LogPosition other) {
+        if (lastEpoch >= 0 && other.lastEpoch >= 0 && lastEpoch != other.lastEpoch) return lastEpoch > other.lastEpoch;
+        if (endOffset != other.endOffset) return endOffset > other.endOffset;
+        if (isIntact != other.isIntact) return isIntact;
+        return startOffset > other.startOffset;
+    }
+}

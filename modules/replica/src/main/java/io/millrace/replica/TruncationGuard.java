@@ -1,0 +1,155 @@
+package io.millrace.replica;
+
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
+import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.net.Loop;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides whether the followers of a shard may truncate what their leaders lack. Belongs to the shard's loop.
+///
+/// Invariant: a replica truncates below its high watermark only if the metadata says that records were given up.
+/// Otherwise the leader has lost records. If it has committed nothing in their place, the controller compares the
+/// logs, and elects this replica. If it has, the logs are in conflict: this replica keeps its records, and stays
+/// out of sync.
+final class TruncationGuard {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TruncationGuard.class);
+
+    private static final String CONFLICT_METRIC = "millrace_replica_conflict";
+
+    private final ShardContext context;
+    private final Loop loop;
+    private final Supplier<ClusterImage> image;
+
+    /// The leader epochs to dispute in the next request to the controller.
+    private final Map<Partition, Integer> unsent = new LinkedHashMap<>();
+
+    /// The leader epochs that the controller has ended for a comparison. A second comparison would end alike.
+    private final Map<Partition, Integer> disputed = new HashMap<>();
+
+    private final Set<Partition> conflicts = new HashSet<>();
+    private boolean isRequestInFlight;
+
+    /// @param image supplies the current metadata image
+    TruncationGuard(ShardContext context, Loop loop, Supplier<ClusterImage> image) {
+        this.context = context;
+        this.loop = loop;
+        this.image = image;
+    }
+
+    /// Whether a follower may remove its records from `end` on. If not, it has to ask again later.
+    boolean allows(Partition partition, long end, long leaderHighWatermark) {
+        boolean isCommitted = end < partition.highWatermark();
+        if (isCommitted && isGivenUp(partition)) {
+            LOG.error(
+                    "partition {}: offsets {} to {} were committed, and are lost because of an unclean leader election",
+                    partition,
+                    end,
+                    partition.highWatermark() - 1);
+            return true;
+        }
+        // after a crash, the high watermark of a replica is a few seconds old
+        boolean mayBeCommitted =
+                isCommitted || partition.state().verification().uncompared().contains(context.nodeId());
+        if (mayBeCommitted && leaderHighWatermark <= end && awaitsComparison(partition)) return false;
+        if (isCommitted && conflicts.add(partition)) reportConflict(partition, end);
+        return !isCommitted;
+    }
+
+    /// At lower feature levels, the only sign of an unclean election is that the replica is not eligible any more.
+    private boolean isGivenUp(Partition partition) {
+        var state = partition.state();
+        return !state.isVerified(context.nodeId())
+                && (!canCompareLogs()
+                        || state.verification().isSuperseded(partition.role().lastEpoch()));
+    }
+
+    private boolean canCompareLogs() {
+        return image.get().level().includes(ClusterLevel.VERIFIED_REPLICAS);
+    }
+
+    /// Requests a comparison, unless the current leader is its result.
+    private boolean awaitsComparison(Partition partition) {
+        if (!canCompareLogs()) return false;
+        int epoch = partition.leadership().epoch();
+        var disputedEpoch = disputed.get(partition);
+        if (disputedEpoch != null) return disputedEpoch == epoch;
+        if (unsent.isEmpty()) loop.execute(this::requestComparison);
+        unsent.put(partition, epoch);
+        return true;
+    }
+
+    /// After a refusal, the next fetch of each follower repeats the request.
+    private void requestComparison() {
+        if (isRequestInFlight || unsent.isEmpty()) return;
+        isRequestInFlight = true;
+        var partitions = List.copyOf(unsent.keySet());
+        var epochs = unsent.entrySet().stream()
+                .map(entry -> new DisputedEpoch(entry.getKey().id(), entry.getValue()))
+                .toList();
+        unsent.clear();
+        LOG.info(
+                "the leaders of {} partitions, such as {}, lack records of this node: asking for new elections",
+                partitions.size(),
+                partitions.getFirst());
+        context.peers().sendCommand(new RequestComparison(epochs), loop).thenAccept(response -> {
+            isRequestInFlight = false;
+            if (response instanceof ControllerResponse.IsrAltered(var results)) {
+                for (int i = 0; i < results.size(); i++)
+                    if (results.get(i).code() == Errors.NONE
+                            && !partitions.get(i).isOffline())
+                        disputed.put(partitions.get(i), epochs.get(i).leaderEpoch());
+            }
+            requestComparison();
+        });
+    }
+
+    private void reportConflict(Partition partition, long end) {
+        context.metrics()
+                .gauge(
+                        CONFLICT_METRIC,
+                        "1 for a replica with committed records that its leader lacks.",
+                        () -> 1,
+                        labels(partition));
+        LOG.error(
+                """
+                partition {}: offsets {} to {} are committed, but its leader, node {}, has lost them. This replica \
+                keeps them, and stays out of sync. Stop this node, move {} out of the data directory, and start the \
+                node again; `millrace log dump --records` reads the records from there""",
+                partition,
+                end,
+                partition.highWatermark() - 1,
+                partition.state().leader(),
+                partition
+                        .logDir()
+                        .resolve(partition.topic() + "-" + partition.id().index()));
+    }
+
+    /// The partition leads, matches its leader, or is closed.
+    void forget(Partition partition) {
+        unsent.remove(partition);
+        disputed.remove(partition);
+        if (conflicts.remove(partition)) context.metrics().remove(CONFLICT_METRIC, labels(partition));
+    }
+
+    private static String[] labels(Partition partition) {
+        return new String[] {
+            "topic",
+            partition.topic(),
+            "partition",
+            Integer.toString(partition.id().index())
+        };
+    }
+}
