@@ -54,6 +54,9 @@ public record LayeredServerConfig(
     public ConfigValues topicValues(Map<String, String> topicConfigs) {
         var defaults = new HashMap<String, String>();
         defaults.put(TopicSettings.REMOTE_STORAGE.name(), defaultText(TopicSettings.REMOTE_STORAGE));
+        // logs need it, although topics have no such setting
+        var producerExpiration = describe(ServerSettings.PRODUCER_EXPIRATION_MS).text();
+        if (producerExpiration != null) defaults.put(ServerSettings.PRODUCER_EXPIRATION_MS.name(), producerExpiration);
         for (var key : TopicSettings.ALL) {
             var serverDefault = serverDefault(key);
             if (serverDefault != null) defaults.put(key.name(), serverDefault.inTopicUnit());

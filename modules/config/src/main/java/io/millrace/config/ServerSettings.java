@@ -225,6 +225,12 @@ public final class ServerSettings {
             .allow(v -> v >= 1, "1 or more milliseconds")
             .doc("The state of a producer that has not written to a partition for this long is deleted there.");
 
+    public static final ConfigKey<Integer> PRODUCER_EVICTION_IDLE_MS = ConfigKey.ofInt(
+                    "producer.id.eviction.idle.ms", 120_000)
+            .allow(v -> v >= 1, "1 or more milliseconds")
+            .doc("When the memory for producers runs short, their state is deleted after this time already. It should"
+                    + " be at least their delivery.timeout.ms.");
+
     // ---- compaction
 
     public static final ConfigKey<Boolean> CLEANER = ConfigKey.ofBoolean("log.cleaner.enable", true)
@@ -360,6 +366,7 @@ public final class ServerSettings {
                             DELETE_TOPIC,
                             RETENTION_CHECK,
                             PRODUCER_EXPIRATION_MS,
+                            PRODUCER_EVICTION_IDLE_MS,
                             CLEANER,
                             CLEANER_BACKOFF,
                             CLEANER_KEY_MAP_BYTES,

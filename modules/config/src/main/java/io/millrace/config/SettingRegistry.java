@@ -192,6 +192,7 @@ public final class SettingRegistry {
 
     private static Set<String> dynamicNames() {
         var names = new ArrayList<String>();
+        names.add(ServerSettings.PRODUCER_EXPIRATION_MS.name());
         for (var key : TopicDefaults.ALL)
             if (key.name().equals("log.durability") || KafkaSettingNames.SERVER_DYNAMIC.contains(key.name()))
                 names.add(key.name());

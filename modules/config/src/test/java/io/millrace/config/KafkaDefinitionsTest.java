@@ -133,6 +133,7 @@ class KafkaDefinitionsTest {
                         "log.dir.reserve.bytes",
                         "log.durability",
                         "log.record.validation",
+                        "producer.id.eviction.idle.ms",
                         "log.remote.storage.enable",
                         "log.scrub.bytes.per.second",
                         "log.scrub.interval.ms",

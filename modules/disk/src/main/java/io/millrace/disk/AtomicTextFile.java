@@ -19,10 +19,15 @@ public final class AtomicTextFile {
     ///
     /// @throws java.nio.file.NoSuchFileException when there is none
     public static ByteBuffer readBytes(Disk disk, Path path) throws IOException {
+        return readBytes(disk, path, MAX_BYTES);
+    }
+
+    /// The same for a file of up to `maxBytes`.
+    public static ByteBuffer readBytes(Disk disk, Path path, int maxBytes) throws IOException {
         try (var file = disk.openToRead(path)) {
             long size = file.sizeBytes();
-            if (size > MAX_BYTES)
-                throw new IOException("%s has %d bytes; the limit is %d".formatted(path, size, MAX_BYTES));
+            if (size > maxBytes)
+                throw new IOException("%s has %d bytes; the limit is %d".formatted(path, size, maxBytes));
             var bytes = ByteBuffer.allocate((int) size);
             file.readFully(bytes, 0);
             return bytes.flip();

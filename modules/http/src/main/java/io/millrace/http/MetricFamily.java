@@ -1,5 +1,6 @@
 package io.millrace.http;
 
+import io.millrace.model.metrics.ClientState;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -17,9 +18,13 @@ final class MetricFamily<M> {
 
     private static final Logger LOG = LoggerFactory.getLogger(MetricFamily.class);
 
+    /// The heap of a metric with its labels, during a scrape.
+    private static final int METRIC_BYTES = 1_000;
+
     /// The maximum number of metrics with one name. More of them indicate a mistake in the choice of labels;
     /// further ones are not recorded.
-    static final int MAX_METRICS = 100_000;
+    static final int MAX_METRICS = Math.clamp(
+            ClientState.METRIC_SERIES.budgetBytes(Runtime.getRuntime().maxMemory()) / METRIC_BYTES, 1, 100_000);
 
     private final String name;
     private final List<String> labelNames;
@@ -68,6 +73,10 @@ final class MetricFamily<M> {
 
     void forEach(BiConsumer<List<String>, M> visitor) {
         metrics.forEach(visitor);
+    }
+
+    long usedPercent() {
+        return 100L * metrics.size() / MAX_METRICS;
     }
 
     private void checkLabelNames(Labels labels) {

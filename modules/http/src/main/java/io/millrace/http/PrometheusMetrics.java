@@ -170,6 +170,15 @@ public final class PrometheusMetrics implements Metrics {
         return family;
     }
 
+    /// How close the metric with the most series is to the limit.
+    public long fullestFamilyPercent() {
+        return Stream.of(counters, timings, gauges)
+                .flatMap(families -> families.values().stream())
+                .mapToLong(MetricFamily::usedPercent)
+                .max()
+                .orElse(0);
+    }
+
     /// Registers the JVM's metrics at the first scrape, so that nodes start faster.
     private synchronized void registerJvmMetrics() {
         if (jvmRegistered) return;

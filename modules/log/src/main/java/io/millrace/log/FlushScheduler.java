@@ -3,7 +3,6 @@ package io.millrace.log;
 import io.millrace.disk.AtomicTextFile;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.index.DerivedState;
-import io.millrace.log.producer.ProducerSnapshot;
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.logdir.Durability;
 import io.millrace.logdir.LogFileNames;
@@ -98,7 +97,7 @@ final class FlushScheduler {
     private DerivedState derivedState(long end) {
         return new DerivedState(
                 LogFileNames.of(partitionDir.path(), end, LogFileNames.PRODUCER_SNAPSHOT_SUFFIX),
-                ProducerSnapshot.encode(producers.toSnapshot()),
+                producers.encodeSnapshot(),
                 segments.active().indexTails());
     }
 
@@ -125,7 +124,7 @@ final class FlushScheduler {
     void takeSnapshot(long end) throws IOException {
         var file = LogFileNames.of(partitionDir.path(), end, LogFileNames.PRODUCER_SNAPSHOT_SUFFIX);
         if (partitionDir.disk().exists(file)) return;
-        AtomicTextFile.overwrite(partitionDir.disk(), file, ProducerSnapshot.encode(producers.toSnapshot()));
+        AtomicTextFile.overwrite(partitionDir.disk(), file, producers.encodeSnapshot());
     }
 
     /// Flushes everything and waits for it, before the log, which ends at `end`, is closed.

@@ -413,12 +413,13 @@ public final class Log {
     }
 
     /// One step for a log that is idle: requests a flush of what the next start would otherwise have to recover,
-    /// and closes files.
+    /// and closes files. Any log forgets its inactive producers.
     ///
     /// @return whether there was something to do
     public boolean flushIfIdle() {
         reader.releaseUncached();
         if (!isUsable() || tail.unwrittenBytes() > 0) return false;
+        producers.evict(config.producerExpiryMs());
         if (!flushScheduler.isIdle(config)) return false;
         tail.closeActiveFile();
         return flushScheduler.flushIdleLog(tail.writtenEnd());

@@ -174,6 +174,7 @@ public final class LogLifecycle {
         log.reader().invalidate();
         tail.closeActiveFile();
         components.segments().closeFiles();
+        components.producers().releaseBudget();
         onClosed.accept(log);
     }
 }

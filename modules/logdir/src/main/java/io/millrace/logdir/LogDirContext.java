@@ -24,6 +24,7 @@ public record LogDirContext(
         StallDetector stallDetector,
         OpenFileLimit openFileLimit,
         CommitPriority commitPriority,
+        ProducerBudget producerBudget,
         LogDirMetrics metrics) {
 
     /// Deletes a file that may be large. That gives way to commits, unless its space is needed now.

@@ -19,6 +19,7 @@ import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.LoggerLevels;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.net.ConnectionRates;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.node.cluster.ClusterMetrics;
@@ -181,6 +182,7 @@ final class NodeServer implements AutoCloseable {
             throws StartupException, InterruptedException {
         var resolvedListeners = KafkaListeners.resolve(initialConfig, clock);
         var metrics = new PrometheusMetrics();
+        ClientState.METRIC_SERIES.exportUsage(metrics, metrics::fullestFamilyPercent);
         var progress = new StartupProgress();
         var monitoring = resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
         var restore = resources.push(Restore.prepare(
@@ -396,10 +398,12 @@ final class NodeServer implements AutoCloseable {
             var limits = LogDirLimits.DEFAULT
                     .withReserveBytes(config.reserveBytes())
                     .withMaxOpenFiles(config.maxOpenLogFiles());
+            var producers = config.producerBudget(metrics, clock.monotonicNs());
             return LogDirectories.open(
                     config.logDirs(),
                     identity,
-                    _ -> LogDirDependencies.forProduction(disk, clock, metrics, limits, config.fileThreads()));
+                    _ -> LogDirDependencies.forProduction(disk, clock, metrics, limits, config.fileThreads())
+                            .withProducerBudget(producers));
         } catch (IOException e) {
             throw DataDirSetup.startupException(config.logDirs(), e);
         }

@@ -8,6 +8,9 @@ import java.util.LinkedHashMap;
 /// producer was temporarily refused, the producer sends it again, and the batches it had sent behind it must not
 /// be appended first (KIP-890).
 ///
+/// Another node may have got the first batch. So a batch that starts in the middle of a sequence is refused once:
+/// a producer retries in order, and thereby shows which batch is its oldest.
+///
 /// Keeps at most [#MAX_PRODUCERS] producers, those refused last.
 final class LowestSequences {
 
@@ -37,6 +40,16 @@ final class LowestSequences {
     boolean mayBeNext(RecordBatch batch) {
         var lowest = refused.get(batch.producerId());
         return lowest == null || lowest.epoch() != batch.producerEpoch() || batch.baseSequence() <= lowest.sequence();
+    }
+
+    /// Whether the producer has shown that it has no unacknowledged batch before `batch`.
+    boolean isOldestInFlight(RecordBatch batch) {
+        return OneTimeProducers.isOneTime(batch.producerId())
+                || new Lowest(batch.producerEpoch(), batch.baseSequence()).equals(refused.get(batch.producerId()));
+    }
+
+    boolean contains(long producer) {
+        return refused.containsKey(producer);
     }
 
     /// The log has state of the producer.

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /// 2. Request bytes are released only when the log does not need them any more: written, or never to be written.
 /// 3. Batches are appended in the order of their arrival, also if a file thread has to validate some of them. Only
 ///    batches that a [PartitionExtension] holds back are overtaken by batches of other producers.
-/// 4. If the log has no state of a producer, and its first batch was temporarily refused, no later batch of the
-///    producer is appended before that one.
+/// 4. If the log has no state of a producer, its oldest unacknowledged batch is appended first
+///    ([LowestSequences]).
 final class PartitionAppender implements PartitionExtension.Host {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionAppender.class);
@@ -211,7 +211,28 @@ final class PartitionAppender implements PartitionExtension.Host {
                 && lowestSequences.mayBeNext(batch)
                 && hasSpace(batch, options)
                 && quotaRefusal(batch, options) == null
-                && gate.refusal(batch) == null;
+                && gate.refusal(batch) == null
+                && !mayHaveOvertaken(batch)
+                && (!needsAdmission(batch, options) || log.producers().tryAdmit());
+    }
+
+    private boolean mayHaveOvertaken(RecordBatch batch) {
+        return log.producers().lacksPredecessor(batch) && !lowestSequences.isOldestInFlight(batch);
+    }
+
+    private boolean needsAdmission(RecordBatch batch, AppendOptions options) {
+        return !options.isFromNode() && log.producers().isOfNewProducer(batch);
+    }
+
+    /// Why a producer without state in the log has to send its batch again; null if it need not.
+    private @Nullable String retryReason(RecordBatch batch, AppendOptions options) {
+        if (mayHaveOvertaken(batch))
+            return "producer %d is unknown here and starts with sequence %d; retry, beginning with the oldest batch"
+                    .formatted(batch.producerId(), batch.baseSequence());
+        if (!needsAdmission(batch, options)) return null;
+        // withheld records are not stored after [#canAppend] has refused them, even if there is memory by now
+        if (options.withheld().isEmpty() && log.producers().tryAdmit()) return null;
+        return "the node has no memory for more producers now; retry, and reuse producers or give it a larger heap";
     }
 
     private boolean hasSpace(RecordBatch batch, AppendOptions options) {
@@ -251,9 +272,17 @@ final class PartitionAppender implements PartitionExtension.Host {
                 if (options.logEnd() >= 0 && options.logEnd() != log.endOffset())
                     yield refused(
                             new Refused(Errors.OFFSET_OUT_OF_RANGE, "the log ends at " + log.endOffset()), release);
-                yield appendNew(batch, options, release);
+                var reason = isStored ? null : retryReason(batch, options);
+                yield reason == null ? appendNew(batch, options, release) : askForRetry(batch, reason, release);
             }
         };
+    }
+
+    /// With this error all clients send the same batch again, and know that it was not appended.
+    private Promise<AppendResult> askForRetry(RecordBatch batch, String reason, Runnable release) {
+        // a flood of new producers must leave nothing behind; their later batches are refused once anyway
+        if (batch.baseSequence() > 0 || lowestSequences.contains(batch.producerId())) expectRetry(batch);
+        return refused(new Refused(Errors.NOT_ENOUGH_REPLICAS, reason), release);
     }
 
     private Promise<AppendResult> appendNew(RecordBatch batch, AppendOptions options, Runnable release) {

@@ -403,6 +403,7 @@ class LeaderTest extends ReplicationTest {
                 new PartitionChanged(ReplicaFixture.ORDERS, 0, new PartitionState(ALL, ALL, List.of(), 2, 2, 8)));
         fixture.change(
                 new PartitionChanged(ReplicaFixture.ORDERS, 0, new PartitionState(ALL, ALL, List.of(), 1, 3, 9)));
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, send(fixture.producerBatch(77, 90), TransactionVerifier.NONE));
         send(fixture.producerBatch(77, 90), TransactionVerifier.NONE);
         assertEquals(3, partition.logEndOffset());
     }

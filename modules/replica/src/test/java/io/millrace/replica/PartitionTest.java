@@ -169,6 +169,54 @@ class PartitionTest extends ReplicaTest {
         assertEquals(77, partition.producers().getFirst().producerId());
     }
 
+    /// The first batch has gone to a former leader.
+    @Test
+    void aBatchCannotOvertakeTheFirstOfItsProducer() throws IOException {
+        var partition = fixture.orders();
+        // the partition is empty only for the first producer
+        for (long id = 0; id < 2; id++) {
+            var early = append(partition, fixture.producerBatch(id, 3), ALL);
+            var first = append(partition, fixture.producerBatch(id, 0), ALL);
+            var second = append(partition, fixture.producerBatch(id, 3), ALL);
+            fixture.loop.endIteration();
+            assertRefused(Errors.NOT_ENOUGH_REPLICAS, early);
+            assertEquals(6 * id, offsets(first).first());
+            assertEquals(6 * id + 3, offsets(second).first());
+        }
+    }
+
+    /// Its state has expired, or has stayed in another cluster or a deleted topic of the same name.
+    @Test
+    void anUnknownProducerContinuesWithTheOldestBatchThatItRetries() throws IOException {
+        var partition = fixture.orders();
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, append(partition, fixture.producerBatch(7, 33), ALL));
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, append(partition, fixture.producerBatch(7, 30), ALL));
+        assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, append(partition, fixture.producerBatch(7, 33), ALL));
+
+        var first = append(partition, fixture.producerBatch(7, 30), ALL);
+        var second = append(partition, fixture.producerBatch(7, 33), ALL);
+        fixture.loop.endIteration();
+        assertEquals(new OffsetRange(0, 3), offsets(first));
+        assertEquals(new OffsetRange(3, 6), offsets(second));
+    }
+
+    @Test
+    void withoutMemoryOnlyNewProducersAreRefused() throws IOException {
+        var partition = fixture.orders();
+        var last = append(partition, fixture.producerBatch(0, 0), ALL);
+        for (long id = 1; id < 30_000 && !last.isDone(); id++) {
+            if (id % 1_000 == 0) fixture.loop.endIteration();
+            last = append(partition, fixture.producerBatch(id, 0), ALL);
+        }
+        var repeated = append(partition, fixture.producerBatch(0, 0), ALL);
+        var next = append(partition, fixture.producerBatch(0, 3), ALL);
+        fixture.loop.endIteration();
+
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, last);
+        assertEquals(new OffsetRange(0, 3), offsets(repeated));
+        assertEquals(partition.logEndOffset(), offsets(next).end());
+    }
+
     /// The node that repeats it does not know when the first attempt was.
     @Test
     void aRepeatedBatchOfAOneTimeProducerGetsItsTimestamp() throws IOException {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// They are sent without waiting for each other. The partition takes the batches of a producer only in sequence. So
 /// after a failure, the first one is sent alone, as soon as no other is being written.
 ///
-/// A partition that does not know a producer takes any of its batches as the first. So until it has confirmed one, each
-/// is sent alone.
+/// A partition that does not know a producer may take any of its batches as the first. So until it has confirmed a
+/// batch, each is sent alone.
 final class InFlightBatches {
 
     /// A partition recognizes so many batches of a producer if they are sent again.

@@ -105,6 +105,7 @@ public final class LogDirectory implements AutoCloseable {
                 stallDetector,
                 openFiles,
                 new CommitPriority(dependencies.clock().monotonicNs(), fileIoExecutor),
+                dependencies.producerBudget(),
                 metrics);
         this.cleaner = new LogCleaner(context, dependencies.metrics());
         this.scrubber = new LogScrubber(context, dependencies.metrics(), cleaner);

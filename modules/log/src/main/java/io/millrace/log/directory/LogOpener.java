@@ -193,8 +193,13 @@ final class LogOpener {
         var partitionDir = new PartitionDir(name, topicId, path, logDir);
         PostponedReplay.finish(partitionDir);
         var recovered = LogRecovery.run(partitionDir, request.config(), isPageCacheSuspect);
-        groupCommit.completeEarlierTruncation(partitionDir, recovered.durablePoint());
-        return new Log(partitionDir, request.config(), recovered, groupCommit, request.loop(), onClosed);
+        try {
+            groupCommit.completeEarlierTruncation(partitionDir, recovered.durablePoint());
+            return new Log(partitionDir, request.config(), recovered, groupCommit, request.loop(), onClosed);
+        } catch (IOException e) {
+            recovered.components().producers().releaseBudget();
+            throw e;
+        }
     }
 
     /// Makes sure that a log which begins anew gets nothing of an earlier one of the same partition.

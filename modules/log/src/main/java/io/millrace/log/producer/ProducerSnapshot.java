@@ -2,8 +2,12 @@ package io.millrace.log.producer;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,13 +59,18 @@ public final class ProducerSnapshot {
     private ProducerSnapshot() {}
 
     public static ByteBuffer encode(List<Entry> entries) {
-        var out = ByteBuffer.allocate(HEADER_BYTES + entries.size() * ENTRY_BYTES);
-        out.putShort(VERSION).putInt(0).putInt(entries.size());
-        for (var entry : entries) {
+        return encode(entries.size(), entries::forEach);
+    }
+
+    /// @param source passes on `count` entries
+    static ByteBuffer encode(int count, Consumer<Consumer<Entry>> source) {
+        var out = ByteBuffer.allocate(HEADER_BYTES + count * ENTRY_BYTES);
+        out.putShort(VERSION).putInt(0).putInt(count);
+        source.accept(entry -> {
             out.putLong(entry.producerId).putShort(entry.epoch);
             out.putInt(entry.lastSequence).putLong(entry.lastOffset).putInt(entry.offsetDelta);
             out.putLong(entry.timestampMs).putInt(entry.coordinatorEpoch).putLong(entry.txnFirstOffset);
-        }
+        });
         out.flip();
         return out.putInt(CRC_POSITION, crc(out));
     }
@@ -87,10 +96,61 @@ public final class ProducerSnapshot {
         if (count < 0 || size != HEADER_BYTES + (long) count * ENTRY_BYTES) {
             throw new IOException("the producer snapshot has %d entries in %d bytes".formatted(count, size));
         }
-        var entries = new ArrayList<Entry>(count);
-        var at = in.slice(HEADER_BYTES, size - HEADER_BYTES);
-        for (int i = 0; i < count; i++) {
-            var entry = new Entry(
+        var entries = new EncodedEntries(in.slice(HEADER_BYTES, size - HEADER_BYTES));
+        for (var entry : entries) {
+            if (!entry.isValid()) throw new IOException("invalid entry in the producer snapshot: " + entry);
+        }
+        return entries;
+    }
+
+    /// The index of each producer's last entry, the least recently seen producer first.
+    static int[] lastEntriesByTime(List<Entry> entries) {
+        long[] timesMs = entries.stream().mapToLong(Entry::timestampMs).toArray();
+        return IntStream.range(0, entries.size())
+                .filter(i -> i + 1 == entries.size() || entries.get(i + 1).producerId != entries.get(i).producerId)
+                .boxed()
+                .sorted(Comparator.comparingLong(i -> timesMs[i]))
+                .mapToInt(i -> i)
+                .toArray();
+    }
+
+    /// All entries of the producer whose last entry has the index `last`.
+    static List<Entry> entriesOfProducer(List<Entry> entries, int last) {
+        int first = last;
+        while (first > 0 && entries.get(first - 1).producerId == entries.get(last).producerId) first--;
+        return entries.subList(first, last + 1);
+    }
+
+    /// A snapshot of the producers that have an open transaction, and of the latest others up to about `maxBytes`.
+    static ByteBuffer encodeLatest(List<Entry> entries, int maxBytes) {
+        var kept = new ArrayList<Entry>();
+        int[] lastEntries = lastEntriesByTime(entries);
+        for (int i = lastEntries.length - 1; i >= 0; i--) {
+            if (kept.size() < maxBytes / ENTRY_BYTES || entries.get(lastEntries[i]).txnFirstOffset >= 0)
+                kept.addAll(entriesOfProducer(entries, lastEntries[i]));
+        }
+        return encode(kept);
+    }
+
+    private static int crc(ByteBuffer whole) {
+        var crc = new CRC32C();
+        crc.update(whole.slice(CRC_DATA_POSITION, whole.limit() - CRC_DATA_POSITION));
+        return (int) crc.getValue();
+    }
+
+    /// Decodes entries on demand, so that a large snapshot takes no more memory than its bytes.
+    private static final class EncodedEntries extends AbstractList<Entry> {
+
+        private final ByteBuffer bytes;
+
+        EncodedEntries(ByteBuffer bytes) {
+            this.bytes = bytes;
+        }
+
+        @Override
+        public Entry get(int index) {
+            var at = bytes.slice(index * ENTRY_BYTES, ENTRY_BYTES);
+            return new Entry(
                     at.getLong(),
                     at.getShort(),
                     at.getInt(),
@@ -99,15 +159,11 @@ public final class ProducerSnapshot {
                     at.getLong(),
                     at.getInt(),
                     at.getLong());
-            if (!entry.isValid()) throw new IOException("invalid entry in the producer snapshot: " + entry);
-            entries.add(entry);
         }
-        return entries;
-    }
 
-    private static int crc(ByteBuffer whole) {
-        var crc = new CRC32C();
-        crc.update(whole.slice(CRC_DATA_POSITION, whole.limit() - CRC_DATA_POSITION));
-        return (int) crc.getValue();
+        @Override
+        public int size() {
+            return bytes.limit() / ENTRY_BYTES;
+        }
     }
 }

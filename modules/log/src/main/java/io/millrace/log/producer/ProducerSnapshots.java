@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /// offset at which they were taken.
 public final class ProducerSnapshots {
 
-    /// Larger snapshots are not sent to other replicas. Enough for some 15,000 producers.
+    /// Of larger snapshots, other replicas get the latest producers: 13,000 to 90,000.
     private static final int MAX_SENT_BYTES = 4 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(ProducerSnapshots.class);
@@ -49,9 +49,9 @@ public final class ProducerSnapshots {
     public static @Nullable ByteBuffer readIfExists(PartitionDir partitionDir, long offset) {
         var file = file(partitionDir, offset);
         try {
-            var bytes = AtomicTextFile.readBytes(partitionDir.disk(), file);
+            var bytes = AtomicTextFile.readBytes(partitionDir.disk(), file, Integer.MAX_VALUE);
             if (bytes.remaining() <= MAX_SENT_BYTES) return bytes;
-            LOG.warn("{} is too large to be sent to another replica", file);
+            return ProducerSnapshot.encodeLatest(ProducerSnapshot.decode(bytes), MAX_SENT_BYTES);
         } catch (NoSuchFileException e) {
             LOG.debug("{} does not exist", file, e);
         } catch (IOException e) {
@@ -68,7 +68,7 @@ public final class ProducerSnapshots {
         for (long snapshotOffset : List.copyOf(offsets.headSet(offset, true).descendingSet())) {
             if (snapshotOffset < start) break;
             var file = file(partitionDir, snapshotOffset);
-            var bytes = AtomicTextFile.readBytes(partitionDir.disk(), file);
+            var bytes = AtomicTextFile.readBytes(partitionDir.disk(), file, Integer.MAX_VALUE);
             try {
                 producers.restore(
                         ProducerSnapshot.decode(bytes), snapshotOffset, lastAppendNs(segments, snapshotOffset));
@@ -133,7 +133,6 @@ public final class ProducerSnapshots {
     /// Writes a snapshot at `offset`, or replaces it.
     public void write(ProducerStateTable producers, long offset) throws IOException {
         offsets.add(offset);
-        AtomicTextFile.overwrite(
-                partitionDir.disk(), file(partitionDir, offset), ProducerSnapshot.encode(producers.toSnapshot()));
+        AtomicTextFile.overwrite(partitionDir.disk(), file(partitionDir, offset), producers.encodeSnapshot());
     }
 }

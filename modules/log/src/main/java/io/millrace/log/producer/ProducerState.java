@@ -4,7 +4,8 @@ import io.millrace.model.OffsetRange;
 import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.TransactionMarker;
-import java.util.List;
+import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one idempotent producer: its epoch, its open transaction, and its last batches of that epoch
@@ -24,6 +25,19 @@ final class ProducerState {
     /// More than half of all sequences cannot be told from those to come.
     private static final int MAX_CONSECUTIVE = 1 << 30;
 
+    // The numbers of a batch. The first has the last sequence in its upper half, and the offset delta in the lower.
+    private static final int SEQUENCES = 0;
+    private static final int LAST_OFFSET = 1;
+    private static final int TIMESTAMP_MS = 2;
+    private static final int BATCH_FIELDS = 3;
+    private static final long[] NO_BATCHES = {};
+
+    /// The heap of a producer without batches, with its entry in a map.
+    private static final int EMPTY_BYTES = 136;
+
+    /// The heap of a producer with one batch.
+    static final int NEW_BYTES = EMPTY_BYTES + BATCH_FIELDS * Long.BYTES;
+
     final long producerId;
     private short epoch;
     private int coordinatorEpoch = NONE;
@@ -33,14 +47,9 @@ final class ProducerState {
     /// The largest timestamp of the last batch or marker, or [#NONE].
     private long lastTimestampMs = NONE;
 
-    // A ring of batches; the newest lies before `next`.
-    private final int[] firstSequences;
-    private final int[] lastSequences;
-    private final long[] firstOffsets;
-    private final long[] lastOffsets;
-    private final long[] timestampsMs;
-    private int next;
-    private int count;
+    /// The remembered batches, oldest first, each as [#BATCH_FIELDS] numbers. Most producers have a single batch,
+    /// so the array has no spare room.
+    private long[] batches = NO_BATCHES;
 
     /// How many sequences up to the last one are known to have been appended in this epoch, without a gap.
     private int consecutive;
@@ -48,19 +57,13 @@ final class ProducerState {
     ProducerState(long producerId, short epoch) {
         this.producerId = producerId;
         this.epoch = epoch;
-        int capacity = OneTimeProducers.isOneTime(producerId) ? 1 : MAX_BATCHES;
-        firstSequences = new int[capacity];
-        lastSequences = new int[capacity];
-        firstOffsets = new long[capacity];
-        lastOffsets = new long[capacity];
-        timestampsMs = new long[capacity];
     }
 
     /// Updates the state after a batch was appended. A transaction marker must have its record.
     void onAppended(RecordBatch batch, long nowNs) {
         if (batch.producerEpoch() != epoch) {
             epoch = batch.producerEpoch();
-            count = 0;
+            batches = NO_BATCHES;
         }
         lastSeenNs = nowNs;
         lastTimestampMs = batch.maxTimestampMs();
@@ -74,38 +77,34 @@ final class ProducerState {
         boolean beginsTransaction = batch.isTransactional() && txnFirstOffset == NONE && batch.recordCount() > 0;
         if (beginsTransaction) txnFirstOffset = batch.baseOffset();
         addBatch(
-                batch.baseSequence(),
                 batch.lastSequence(),
-                batch.baseOffset(),
+                (int) (batch.lastOffset() - batch.baseOffset()),
                 batch.lastOffset(),
                 batch.maxTimestampMs());
     }
 
-    private void addBatch(int firstSequence, int lastSequence, long firstOffset, long lastOffset, long timestampMs) {
-        int sequences = distance(firstSequence, lastSequence) + 1;
-        boolean continues = count > 0 && isNextSequence(firstSequence);
-        consecutive = continues ? Math.min(consecutive + sequences, MAX_CONSECUTIVE) : sequences;
-        firstSequences[next] = firstSequence;
-        lastSequences[next] = lastSequence;
-        firstOffsets[next] = firstOffset;
-        lastOffsets[next] = lastOffset;
-        timestampsMs[next] = timestampMs;
-        next = (next + 1) % firstSequences.length;
-        if (count < firstSequences.length) count++;
+    private void addBatch(int lastSequence, int offsetDelta, long lastOffset, long timestampMs) {
+        boolean continues = count() > 0 && isNextSequence((lastSequence - offsetDelta) & Integer.MAX_VALUE);
+        consecutive = (int) Math.min((continues ? consecutive : 0L) + offsetDelta + 1, MAX_CONSECUTIVE);
+        int capacity = OneTimeProducers.isOneTime(producerId) ? 1 : MAX_BATCHES;
+        if (count() < capacity) batches = Arrays.copyOf(batches, batches.length + BATCH_FIELDS);
+        else System.arraycopy(batches, BATCH_FIELDS, batches, 0, batches.length - BATCH_FIELDS);
+        int newest = slot(1);
+        batches[newest + SEQUENCES] = ((long) lastSequence << Integer.SIZE) | Integer.toUnsignedLong(offsetDelta);
+        batches[newest + LAST_OFFSET] = lastOffset;
+        batches[newest + TIMESTAMP_MS] = timestampMs;
     }
 
     /// Adds a batch from a snapshot. The batches of a producer come oldest first.
     void restore(ProducerSnapshot.Entry entry, long nowNs) {
-        if (entry.epoch() != epoch) count = 0;
+        if (entry.epoch() != epoch) batches = NO_BATCHES;
         epoch = entry.epoch();
         coordinatorEpoch = entry.coordinatorEpoch();
         txnFirstOffset = entry.txnFirstOffset();
         lastSeenNs = nowNs;
         lastTimestampMs = entry.timestampMs();
         if (entry.lastSequence() < 0) return;
-        int firstSequence = (entry.lastSequence() - entry.offsetDelta()) & Integer.MAX_VALUE;
-        long firstOffset = entry.lastOffset() - entry.offsetDelta();
-        addBatch(firstSequence, entry.lastSequence(), firstOffset, entry.lastOffset(), entry.timestampMs());
+        addBatch(entry.lastSequence(), entry.offsetDelta(), entry.lastOffset(), entry.timestampMs());
     }
 
     /// The offsets of the batch if it is a retry of a remembered one; else null.
@@ -113,11 +112,11 @@ final class ProducerState {
         if (batch.producerEpoch() != epoch) return null;
         int first = batch.baseSequence();
         int last = batch.lastSequence();
-        for (int i = 1; i <= Math.min(count, MAX_IN_FLIGHT); i++) {
+        for (int i = 1; i <= Math.min(count(), MAX_IN_FLIGHT); i++) {
             int slot = slot(i);
-            if (firstSequences[slot] == first && lastSequences[slot] == last) {
-                var offsets = new OffsetRange(firstOffsets[slot], lastOffsets[slot] + 1);
-                return new ProducerStateTable.Check.Duplicate(offsets, timestampsMs[slot]);
+            if (firstSequenceAt(slot) == first && lastSequenceAt(slot) == last) {
+                var offsets = new OffsetRange(firstOffsetAt(slot), batches[slot + LAST_OFFSET] + 1);
+                return new ProducerStateTable.Check.Duplicate(offsets, batches[slot + TIMESTAMP_MS]);
             }
         }
         return null;
@@ -128,10 +127,10 @@ final class ProducerState {
     /// A producer can retry it: while the old leader does not know that it has been replaced, it does not respond,
     /// and the producer sends many later batches to the new leader. That has the old ones, too.
     boolean isForgottenDuplicate(RecordBatch batch) {
-        if (count == 0 || batch.producerEpoch() != epoch) return false;
+        if (count() == 0 || batch.producerEpoch() != epoch) return false;
         int sinceEnd = distance(batch.lastSequence(), lastSequence());
         int sinceStart = distance(batch.baseSequence(), lastSequence()) + 1;
-        return sinceEnd >= rememberedSequences(Math.min(count, MAX_IN_FLIGHT))
+        return sinceEnd >= rememberedSequences(Math.min(count(), MAX_IN_FLIGHT))
                 && sinceStart > sinceEnd
                 && sinceStart <= consecutive;
     }
@@ -144,7 +143,7 @@ final class ProducerState {
     /// Whether `sequence` is the next one in this epoch. If only a transaction marker is known, the producer's
     /// records may have been deleted, and any sequence is accepted.
     boolean isNextSequence(int sequence) {
-        if (count == 0) return true;
+        if (count() == 0) return true;
         int last = lastSequence();
         return sequence == last + 1 || (sequence == 0 && last == Integer.MAX_VALUE);
     }
@@ -155,17 +154,17 @@ final class ProducerState {
 
     /// The last sequence; -1 when nothing was appended in this epoch.
     int lastSequence() {
-        return count == 0 ? -1 : lastSequences[slot(1)];
+        return count() == 0 ? -1 : lastSequenceAt(slot(1));
     }
 
     /// The last offset of the newest batch; -1 when nothing was appended in this epoch.
     long lastOffset() {
-        return count == 0 ? -1 : lastOffsets[slot(1)];
+        return count() == 0 ? -1 : batches[slot(1) + LAST_OFFSET];
     }
 
     /// The last offset of the oldest remembered batch; -1 when nothing was appended in this epoch.
     long oldestLastOffset() {
-        return count == 0 ? -1 : lastOffsets[slot(count)];
+        return count() == 0 ? -1 : batches[slot(count()) + LAST_OFFSET];
     }
 
     /// The first offset of its open transaction, or [#NONE].
@@ -195,51 +194,83 @@ final class ProducerState {
     /// Kafka's, keeps the last, which has the complete state.
     ///
     /// @param lastSeenMs when this broker last received something from the producer, on the wall clock
-    void addSnapshotEntries(List<ProducerSnapshot.Entry> entries, long lastSeenMs) {
-        if (count == MAX_BATCHES && consecutive > rememberedSequences(count)) entries.add(forgottenBatches());
-        for (int i = count; i > 1; i--) entries.add(entry(slot(i), timestampsMs[slot(i)], -1));
-        if (count > 0) {
-            entries.add(entry(slot(1), lastSeenMs, txnFirstOffset));
+    void addSnapshotEntries(Consumer<ProducerSnapshot.Entry> entries, long lastSeenMs) {
+        if (hasForgottenBatches()) entries.accept(forgottenBatches());
+        for (int i = count(); i > 1; i--) entries.accept(entry(slot(i), batches[slot(i) + TIMESTAMP_MS], -1));
+        if (count() > 0) {
+            entries.accept(entry(slot(1), lastSeenMs, txnFirstOffset));
         } else {
-            entries.add(new ProducerSnapshot.Entry(
+            entries.accept(new ProducerSnapshot.Entry(
                     producerId, epoch, -1, -1, 0, lastSeenMs, coordinatorEpoch, txnFirstOffset));
         }
+    }
+
+    int snapshotEntryCount() {
+        return Math.max(1, count()) + (hasForgottenBatches() ? 1 : 0);
+    }
+
+    private boolean hasForgottenBatches() {
+        return count() == MAX_BATCHES && consecutive > rememberedSequences(count());
     }
 
     /// Stands for all earlier batches of which only the sequences are known. A reader soon forgets it, because of
     /// the newer entries, and continues to count the sequences.
     private ProducerSnapshot.Entry forgottenBatches() {
-        int oldest = slot(count);
+        int oldest = slot(count());
         return new ProducerSnapshot.Entry(
                 producerId,
                 epoch,
-                (firstSequences[oldest] - 1) & Integer.MAX_VALUE,
-                firstOffsets[oldest] - 1,
-                consecutive - rememberedSequences(count) - 1,
-                timestampsMs[oldest],
+                (firstSequenceAt(oldest) - 1) & Integer.MAX_VALUE,
+                firstOffsetAt(oldest) - 1,
+                consecutive - rememberedSequences(count()) - 1,
+                batches[oldest + TIMESTAMP_MS],
                 coordinatorEpoch,
                 NONE);
     }
 
-    /// How many sequences the last `batches` batches span.
-    private int rememberedSequences(int batches) {
-        return distance(firstSequences[slot(batches)], lastSequence()) + 1;
+    /// How many sequences the last `batchCount` batches span.
+    private int rememberedSequences(int batchCount) {
+        return distance(firstSequenceAt(slot(batchCount)), lastSequence()) + 1;
     }
 
     private ProducerSnapshot.Entry entry(int slot, long timestampMs, long txnFirst) {
-        int delta = (int) (lastOffsets[slot] - firstOffsets[slot]);
         return new ProducerSnapshot.Entry(
                 producerId,
                 epoch,
-                lastSequences[slot],
-                lastOffsets[slot],
-                delta,
+                lastSequenceAt(slot),
+                batches[slot + LAST_OFFSET],
+                offsetDeltaAt(slot),
                 timestampMs,
                 coordinatorEpoch,
                 txnFirst);
     }
 
+    int heapBytes() {
+        return EMPTY_BYTES + batches.length * Long.BYTES;
+    }
+
+    private int count() {
+        return batches.length / BATCH_FIELDS;
+    }
+
+    /// Where a batch begins in [#batches]; the newest has the age 1.
     private int slot(int age) {
-        return Math.floorMod(next - age, firstSequences.length);
+        return batches.length - age * BATCH_FIELDS;
+    }
+
+    private int lastSequenceAt(int slot) {
+        return (int) (batches[slot + SEQUENCES] >> Integer.SIZE);
+    }
+
+    private int offsetDeltaAt(int slot) {
+        return (int) batches[slot + SEQUENCES];
+    }
+
+    private int firstSequenceAt(int slot) {
+        return (lastSequenceAt(slot) - offsetDeltaAt(slot)) & Integer.MAX_VALUE;
+    }
+
+    private long firstOffsetAt(int slot) {
+        return batches[slot + LAST_OFFSET] - offsetDeltaAt(slot);
     }
 }

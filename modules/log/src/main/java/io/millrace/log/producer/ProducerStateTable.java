@@ -2,17 +2,20 @@ package io.millrace.log.producer;
 
 import io.millrace.log.compaction.CleaningPlan;
 import io.millrace.log.index.AbortedTransaction;
+import io.millrace.logdir.ProducerBudget;
 import io.millrace.model.Clock;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.ProducerIdRanges;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.TransactionMarker;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Kafka's rules, per producer id: an older epoch is rejected; a newer one starts with sequence 0; within an
 /// epoch sequences have no gaps; a retry of one of the last five batches is answered with its original offsets.
-/// An unknown producer may start with any sequence, because its records may have been deleted.
+/// An unknown producer may start with any sequence, because it may have been forgotten; the leader makes sure
+/// that no earlier batch is on its way. [RecentProducers] limits the memory.
 ///
 /// The state includes appended batches that are not written yet.
 public final class ProducerStateTable {
@@ -48,18 +52,24 @@ public final class ProducerStateTable {
     private static final long MAX_INACTIVE_MS = TimeUnit.DAYS.toMillis(3650);
 
     private final Clock clock;
-    private final Map<Long, ProducerState> states = new HashMap<>();
+    private final RecentProducers states;
     private final UnstableTransactions unstableTransactions = new UnstableTransactions();
-    private @Nullable ProducerState lastUsed;
 
-    public ProducerStateTable(Clock clock) {
+    /// A table that takes memory of `budget` until [#releaseBudget].
+    public ProducerStateTable(Clock clock, ProducerBudget budget) {
         this.clock = clock;
+        this.states = new RecentProducers(budget);
+    }
+
+    /// A temporary table for a replay. It knows all open transactions, but only the latest other producers.
+    public ProducerStateTable(Clock clock) {
+        this(clock, ProducerBudget.standalone(clock.monotonicNs()));
     }
 
     /// Checks whether `batch` is new, a duplicate or invalid. Does not change the state.
     public Check check(RecordBatch batch) {
         if (!batch.hasProducerId() || batch.isMarker()) return FRESH;
-        var state = findState(batch.producerId());
+        var state = states.find(batch.producerId());
         if (state == null) return FRESH;
 
         var duplicate = state.findDuplicate(batch);
@@ -92,19 +102,36 @@ public final class ProducerStateTable {
                                 batch.producerEpoch()));
     }
 
+    /// Whether `batch` continues a sequence of which nothing is known, so that [#check] cannot detect a gap.
+    public boolean lacksPredecessor(RecordBatch batch) {
+        if (!batch.hasProducerId() || batch.baseSequence() <= 0) return false;
+        var state = states.find(batch.producerId());
+        return state == null || state.lastSequence() < 0;
+    }
+
+    /// Whether `batch` would add a producer.
+    public boolean isOfNewProducer(RecordBatch batch) {
+        return batch.hasProducerId() && states.find(batch.producerId()) == null;
+    }
+
+    /// Asks for the memory for another producer.
+    public boolean tryAdmit() {
+        return states.tryAdmit(clock.monotonicNs());
+    }
+
     /// All known producers, in no particular order.
     public List<ProducerView> activeProducers() {
-        return states.values().stream().map(ProducerState::view).toList();
+        return states.stream().map(ProducerState::view).toList();
     }
 
     /// The batches that each known producer may retry, by producer id.
     public Map<Long, CleaningPlan.RetriableBatches> retriableBatches() {
         var batches = new HashMap<Long, CleaningPlan.RetriableBatches>();
-        for (var state : states.values()) {
-            batches.put(
-                    state.producerId,
-                    new CleaningPlan.RetriableBatches(state.oldestLastOffset(), state.lastOffset(), state.epoch()));
-        }
+        states.stream()
+                .forEach(state -> batches.put(
+                        state.producerId,
+                        new CleaningPlan.RetriableBatches(
+                                state.oldestLastOffset(), state.lastOffset(), state.epoch())));
         return batches;
     }
 
@@ -114,28 +141,25 @@ public final class ProducerStateTable {
     /// @return the transaction that this batch aborted, if any
     public @Nullable AbortedTransaction onAppended(RecordBatch batch, long nowNs) {
         if (!batch.hasProducerId()) {
-            if (TransactionMarker.isProducerReset(batch)) forgetSharedIds();
+            if (TransactionMarker.isProducerReset(batch))
+                states.forgetIf(state -> ProducerIdRanges.isShared(state.producerId));
             return null;
         }
-        var state = findState(batch.producerId());
-        if (state == null) {
-            state = new ProducerState(batch.producerId(), batch.producerEpoch());
-            states.put(batch.producerId(), state);
-            lastUsed = state;
-        }
+        var state = states.find(batch.producerId());
+        int oldBytes = state == null ? 0 : state.heapBytes();
+        if (state == null) state = new ProducerState(batch.producerId(), batch.producerEpoch());
         long oldTxnFirstOffset = state.txnFirstOffset();
         state.onAppended(batch, nowNs);
+        put(state, oldBytes);
         if (state.txnFirstOffset() == oldTxnFirstOffset) return null;
         if (oldTxnFirstOffset != ProducerState.NONE) return onTransactionEnded(oldTxnFirstOffset, batch);
         unstableTransactions.onBegin(state.txnFirstOffset());
         return null;
     }
 
-    private void forgetSharedIds() {
-        lastUsed = null;
-        states.values()
-                .removeIf(state ->
-                        ProducerIdRanges.isShared(state.producerId) && state.txnFirstOffset() == ProducerState.NONE);
+    private void put(ProducerState state, int oldBytes) {
+        states.put(state, oldBytes);
+        if (state.heapBytes() > oldBytes) states.evict(Long.MAX_VALUE, clock.monotonicNs());
     }
 
     private @Nullable AbortedTransaction onTransactionEnded(long firstOffset, RecordBatch control) {
@@ -161,13 +185,13 @@ public final class ProducerStateTable {
 
     /// The state of a producer; null when it is unknown.
     public @Nullable ProducerView find(long producerId) {
-        var state = findState(producerId);
+        var state = states.find(producerId);
         return state == null ? null : state.view();
     }
 
     /// Whether a transaction of this producer is open in this epoch.
     public boolean isInTransaction(long producerId, short epoch) {
-        var state = findState(producerId);
+        var state = states.find(producerId);
         return state != null && state.isInTransaction(epoch);
     }
 
@@ -177,18 +201,15 @@ public final class ProducerStateTable {
 
     /// Whether any known producer has or had a transaction.
     public boolean hasTransactions() {
-        return states.values().stream()
+        return states.stream()
                 .anyMatch(state ->
                         state.coordinatorEpoch() != ProducerState.NONE || state.txnFirstOffset() != ProducerState.NONE);
     }
 
-    private @Nullable ProducerState findState(long producerId) {
-        var state = lastUsed;
-        if (state == null || state.producerId != producerId) {
-            state = states.get(producerId);
-            if (state != null) lastUsed = state;
-        }
-        return state;
+    /// Removes the producers that have been inactive longest: after `inactiveMs`, or earlier if memory is short.
+    /// Unlike [#expire], it does not visit the others.
+    public void evict(long inactiveMs) {
+        states.evict(TimeUnit.MILLISECONDS.toNanos(inactiveMs), clock.monotonicNs());
     }
 
     /// Removes producers that were inactive for `inactiveMs` or longer and have no open transaction, and
@@ -196,28 +217,40 @@ public final class ProducerStateTable {
     public void expire(long inactiveMs) {
         long nowNs = clock.monotonicNs();
         long oneTimeMs = Math.min(inactiveMs, OneTimeProducers.EXPIRATION.toMillis());
-        lastUsed = null;
-        states.values().removeIf(state -> {
+        states.forgetIf(state -> {
             long limitMs = OneTimeProducers.isOneTime(state.producerId) ? oneTimeMs : inactiveMs;
-            return state.txnFirstOffset() == ProducerState.NONE
-                    && TimeUnit.NANOSECONDS.toMillis(nowNs - state.lastSeenNs()) >= limitMs;
+            return TimeUnit.NANOSECONDS.toMillis(nowNs - state.lastSeenNs()) >= limitMs;
         });
     }
 
+    /// Returns the memory to the budget, because the log is closed. The table can still be read.
+    public void releaseBudget() {
+        states.releaseBudget();
+    }
+
     void clear() {
-        lastUsed = null;
         states.clear();
         unstableTransactions.resetTo(0, List.of());
     }
 
     public List<ProducerSnapshot.Entry> toSnapshot() {
+        var entries = new ArrayList<ProducerSnapshot.Entry>();
+        addSnapshotEntries(entries::add);
+        return entries;
+    }
+
+    /// The content of a snapshot file.
+    public ByteBuffer encodeSnapshot() {
+        return ProducerSnapshot.encode(
+                states.stream().mapToInt(ProducerState::snapshotEntryCount).sum(), this::addSnapshotEntries);
+    }
+
+    private void addSnapshotEntries(Consumer<ProducerSnapshot.Entry> entries) {
         long nowNs = clock.monotonicNs();
         long nowMs = clock.wallMs();
-        var entries = new ArrayList<ProducerSnapshot.Entry>(states.size());
-        for (var state : states.values()) {
-            state.addSnapshotEntries(entries, nowMs - TimeUnit.NANOSECONDS.toMillis(nowNs - state.lastSeenNs()));
-        }
-        return entries;
+        states.stream()
+                .forEachOrdered(state -> state.addSnapshotEntries(
+                        entries, nowMs - TimeUnit.NANOSECONDS.toMillis(nowNs - state.lastSeenNs())));
     }
 
     /// Replaces the state by that of a snapshot. The producer that was active last is treated as last seen at
@@ -227,20 +260,22 @@ public final class ProducerStateTable {
     /// @param offset the offset of the snapshot
     /// @param lastNs on the monotonic clock
     public void restore(List<ProducerSnapshot.Entry> entries, long offset, long lastNs) {
-        lastUsed = null;
         states.clear();
-        var seenMs = new HashMap<Long, Long>();
-        for (var entry : entries) seenMs.put(entry.producerId(), entry.timestampMs());
-        long newestMs = seenMs.values().stream().mapToLong(ms -> ms).max().orElse(0);
-        for (var entry : entries) {
-            long earlierMs =
-                    Math.clamp(newestMs - seenMs.getOrDefault(entry.producerId(), newestMs), 0, MAX_INACTIVE_MS);
-            states.computeIfAbsent(entry.producerId(), id -> new ProducerState(id, entry.epoch()))
-                    .restore(entry, lastNs - TimeUnit.MILLISECONDS.toNanos(earlierMs));
+        int[] lastEntries = ProducerSnapshot.lastEntriesByTime(entries);
+        long newestMs = entries.isEmpty()
+                ? 0
+                : entries.get(lastEntries[lastEntries.length - 1]).timestampMs();
+        for (int index : lastEntries) {
+            var last = entries.get(index);
+            long earlierMs = Math.clamp(newestMs - last.timestampMs(), 0, MAX_INACTIVE_MS);
+            var state = new ProducerState(last.producerId(), last.epoch());
+            for (var entry : ProducerSnapshot.entriesOfProducer(entries, index))
+                state.restore(entry, lastNs - TimeUnit.MILLISECONDS.toNanos(earlierMs));
+            put(state, 0);
         }
         unstableTransactions.resetTo(
                 offset,
-                states.values().stream()
+                states.stream()
                         .map(ProducerState::txnFirstOffset)
                         .filter(first -> first != ProducerState.NONE)
                         .toList());

@@ -58,7 +58,8 @@ public final class LogRecovery {
         this.isPageCacheSuspect = isPageCacheSuspect;
         this.files = partitionDir.disk().list(partitionDir.path());
         this.quarantine = Quarantine.read(partitionDir, files);
-        this.producerStates = new ProducerStateTable(partitionDir.clock());
+        this.producerStates = new ProducerStateTable(
+                partitionDir.clock(), partitionDir.logDir().producerBudget());
         this.appendTimes = new AppendTimes(partitionDir);
         this.snapshots = new ProducerSnapshots(partitionDir, files);
         this.epochs = new EpochRecovery(partitionDir);
@@ -83,7 +84,9 @@ public final class LogRecovery {
     }
 
     private void closeFilesUnlessDone() {
-        if (!isDone) segments.forEach(segment -> segment.files().close());
+        if (isDone) return;
+        segments.forEach(segment -> segment.files().close());
+        producerStates.releaseBudget();
     }
 
     /// Quarantines the corrupt batches of a segment, so that the rest of the log can be used.

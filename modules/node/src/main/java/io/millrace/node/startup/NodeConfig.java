@@ -19,6 +19,9 @@ import io.millrace.coordinator.group.state.ClusterView;
 import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.sharestate.ShareCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
+import io.millrace.logdir.ProducerBudget;
+import io.millrace.model.metrics.ClientState;
+import io.millrace.model.metrics.Metrics;
 import io.millrace.net.NetLimits;
 import io.millrace.request.login.DelegationTokenSecrets;
 import io.millrace.rpc.ClusterKey;
@@ -48,6 +51,7 @@ public record NodeConfig(
     private static final int MIN_HTTP_REQUESTS = 128;
     private static final int MAX_HTTP_REQUESTS = 12_000;
     private static final int MAX_IN_FLIGHT = 256;
+    private static final long MIN_EXPIRY_CHECK_MS = 1_000;
     private static final long MAX_RESPONSE_BYTES = 2 << 20;
 
     /// Longer times mean "never", and would overflow as nanoseconds.
@@ -135,6 +139,15 @@ public record NodeConfig(
     /// The disk space that producers cannot use, in bytes; -1 for the default.
     public long reserveBytes() {
         return values.get(ServerSettings.RESERVE_BYTES);
+    }
+
+    /// A new budget for the producers of all logs.
+    public ProducerBudget producerBudget(Metrics metrics, long nowNs) {
+        return new ProducerBudget(
+                ClientState.PRODUCERS.budgetBytes(layers.host().maxHeapBytes()),
+                Duration.ofMillis(values.get(ServerSettings.PRODUCER_EVICTION_IDLE_MS)),
+                metrics,
+                nowNs);
     }
 
     public String rack() {
@@ -294,10 +307,11 @@ public record NodeConfig(
 
     public TxnCoordinatorConfig transactionConfig() {
         var defaults = TxnCoordinatorConfig.defaults();
+        int expirationMs = values.get(CoordinatorSettings.TRANSACTIONAL_ID_EXPIRATION_MS);
         return new TxnCoordinatorConfig(
                 values.get(CoordinatorSettings.TRANSACTION_MAX_MS),
-                values.get(CoordinatorSettings.TRANSACTIONAL_ID_EXPIRATION_MS),
-                defaults.checkEveryMs(),
+                expirationMs,
+                Math.clamp(expirationMs / 2, MIN_EXPIRY_CHECK_MS, defaults.checkEveryMs()),
                 defaults.maxIds());
     }
 

@@ -28,9 +28,6 @@ final class MovingProducer {
     private Region region;
     private @Nullable ProducerSession session;
 
-    /// Until a leader knows the producer, it accepts any sequence number. So the first batch is sent alone.
-    private boolean isKnown;
-
     MovingProducer(LinkRun run, TopicPartition partition, SplittableRandom random) {
         this.run = run;
         this.partition = partition;
@@ -44,16 +41,15 @@ final class MovingProducer {
     }
 
     private Promise<?> step() {
-        if (random.nextInt(3) == 0) moveTo(run.isForwarding || random.nextInt(8) == 0 ? run.standby() : run.primary());
+        if (random.nextInt(3) == 0) region = run.isForwarding || random.nextInt(8) == 0 ? run.standby() : run.primary();
         var client = clients.apply(region);
         if (session == null || (unanswered.isEmpty() && random.nextInt(30) == 0)) {
-            isKnown = false;
             return ProducerSession.open(client, null, 0).map(outcome -> {
                 if (outcome.isOk()) session = outcome.value();
                 return outcome;
             });
         }
-        int count = isKnown ? random.nextInt(1, MAX_IN_FLIGHT + 1) : 1;
+        int count = random.nextInt(1, MAX_IN_FLIGHT + 1);
         while (unanswered.size() < count) {
             var records = run.ledger.drawRecords(partition.topic(), random);
             unanswered.add(new Batch(
@@ -76,11 +72,10 @@ final class MovingProducer {
             long offset = outcome.isOk() ? outcome.value().baseOffset() : -1;
             region.trace(() -> "%s acknowledges %s at %d".formatted(partition, records, offset));
             run.ledger.onAcknowledged(RecordLedger.entries(region, partition, offset, records));
-            isKnown = true;
         }
         switch (first.error()) {
             case NONE, DUPLICATE_SEQUENCE_NUMBER -> {}
-            case POLICY_VIOLATION -> moveTo(run.other(region));
+            case POLICY_VIOLATION -> region = run.other(region);
             case OUT_OF_ORDER_SEQUENCE_NUMBER -> {
                 if (!run.hasFailedOver && run.ledger.deletedBefore(partition) == 0) throw refused(first);
                 session = null;
@@ -97,10 +92,5 @@ final class MovingProducer {
                 "P3",
                 "%s refuses %s for %s: %s"
                         .formatted(region, unanswered.getFirst().records(), partition, outcome));
-    }
-
-    private void moveTo(Region next) {
-        isKnown &= next == region;
-        region = next;
     }
 }

@@ -13,6 +13,7 @@ import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.AppendResult;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.Partition;
@@ -253,6 +254,14 @@ public final class RetryScenario {
             var offsets = known == null ? batches.append(sent, state.leaderEpoch()) : known;
             processRestarts.trace(
                     () -> "send %s, acks %d, %s".formatted(sent, acks, known == null ? "new" : "at " + known));
+            var batch = new RecordBatch(sent.copyBytes(), 0);
+            boolean isUnknown =
+                    partition().producers().stream().noneMatch(state -> state.producerId() == batch.producerId());
+            if (isUnknown && batch.baseSequence() > 0) {
+                var _ = partition().append(sent.copyBytes(), acks, () -> {});
+                if (partition().logEndOffset() > end)
+                    throw new InvariantViolation("P1", sent + " may have overtaken a batch, and was appended");
+            }
             var bytes = sent.copyBytes();
             var response = partition().append(bytes, acks, overwriteOnRelease(bytes));
             boolean isAppended = partition().logEndOffset() > end;

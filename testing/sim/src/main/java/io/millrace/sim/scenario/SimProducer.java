@@ -66,8 +66,7 @@ final class SimProducer {
     SimProducer(long id, RandomGenerator random) {
         this.id = id;
         this.random = random;
-        // a broker accepts any first sequence from an unknown producer; starting near the maximum tests the
-        // wrap-around
+        // an unknown producer may retry with any sequence; starting near the maximum tests the wrap-around
         this.nextSequence = random.nextInt(4) == 0 ? Integer.MAX_VALUE - random.nextInt(20) : 0;
     }
 

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// ones are resent in order until they succeed. Runs on the client's event loop.
 final class PartitionProducer {
 
+    /// A broker remembers only the last five batches, so no more may be in flight after an unacknowledged one.
     private static final int MAX_IN_FLIGHT = 5;
+
     private static final int RESPONSE_TIMEOUT_MS = 1_500;
 
     /// The batch was not appended, or the outcome is unknown: it is resent.
@@ -53,6 +55,9 @@ final class PartitionProducer {
         private final List<Long> recordIds;
         private boolean isInFlight;
 
+        /// The node to which it was sent last.
+        private @Nullable InetSocketAddress destination;
+
         /// @param number counts the batches of this partition, from 0
         Batch(int number, ByteBuffer bytes, List<Long> recordIds) {
             this.number = number;
@@ -74,9 +79,6 @@ final class PartitionProducer {
     private boolean isWaiting;
     private boolean isClosed;
     private String lastResponse = "nothing";
-
-    /// The node to which batches were sent last.
-    private @Nullable InetSocketAddress lastLeader;
 
     /// @param sequence the sequence of the first record
     PartitionProducer(
@@ -134,13 +136,14 @@ final class PartitionProducer {
                 retryLater();
                 return;
             }
-            // a leader that does not know the producer accepts any first sequence, so no later batch may reach
-            // it before those that are in flight to the old leader
-            if (!leader.equals(lastLeader) && unacknowledged.stream().anyMatch(batch -> batch.isInFlight)) return;
-            lastLeader = leader;
+            boolean isEarlierElsewhere = false;
             for (var batch : List.copyOf(unacknowledged)) {
-                if (batch.number >= unacknowledged.getFirst().number + maxInFlight()) break;
+                if (batch.number >= unacknowledged.getFirst().number + MAX_IN_FLIGHT) break;
+                isEarlierElsewhere |= batch.isInFlight && !leader.equals(batch.destination);
                 if (batch.isInFlight) continue;
+                // as in Kafka's clients, a new batch may overtake earlier batches, and a retry may not
+                if (isEarlierElsewhere && batch.destination != null) break;
+                batch.destination = leader;
                 batch.isInFlight = true;
                 client.<ProduceResponseData>send(leader, request(batch), identity.produceVersion(), RESPONSE_TIMEOUT_MS)
                         .thenAccept(result -> onResponse(
@@ -152,12 +155,6 @@ final class PartitionProducer {
                                         .orElse(null)));
             }
         });
-    }
-
-    /// A broker remembers only the last five batches, so no more may be in flight after an unacknowledged one.
-    /// A broker that does not know the producer accepts any batch as the first, so the first one is sent alone.
-    private int maxInFlight() {
-        return unacknowledged.getFirst().number == 0 && !identity.hasEpochPerTransaction() ? 1 : MAX_IN_FLIGHT;
     }
 
     private ProduceRequestData request(Batch batch) {

@@ -1,0 +1,113 @@
+package io.millrace.log.producer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.disk.TestClock;
+import io.millrace.log.LogFixture;
+import io.millrace.logdir.ProducerBudget;
+import io.millrace.model.metrics.Metrics;
+import io.millrace.model.record.RecordBatch;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RecentProducersTest {
+
+    private static final int CAPACITY = 800;
+    private static final Duration MIN_IDLE = Duration.ofSeconds(100);
+
+    private final TestClock clock = new TestClock();
+    private final ProducerBudget budget =
+            new ProducerBudget((long) CAPACITY * ProducerState.NEW_BYTES, MIN_IDLE, Metrics.NONE, clock.monotonicNs());
+    private final ProducerStateTable producers = new ProducerStateTable(clock, budget);
+
+    private void append(ProducerStateTable table, long id, int sequence) {
+        table.onAppended(LogFixture.batch(1, 1, 50, id, 0, sequence), clock.monotonicNs());
+    }
+
+    private void beginTransaction(ProducerStateTable table, long id) {
+        var bytes = LogFixture.batch(1, 1, 50, id, 0, 0).bytes().putShort(21, (short) 0x10);
+        table.onAppended(new RecordBatch(bytes, 0), clock.monotonicNs());
+    }
+
+    /// Returns how many of many new producers were admitted.
+    private int flood(long firstId) {
+        int admitted = 0;
+        while (admitted < 10 * CAPACITY && producers.tryAdmit()) append(producers, firstId + admitted++, 0);
+        return admitted;
+    }
+
+    @Test
+    void atTheLimitNewProducersAreAdmittedSlowlyAndNoneIsForgotten() {
+        assertEquals(CAPACITY + 1, flood(0));
+        clock.advance(1_000);
+        assertEquals(1, flood(10_000));
+        assertEquals(CAPACITY + 2, producers.activeProducers().size());
+    }
+
+    @Test
+    void idleProducersMakeRoomButNotThoseThatAreActiveOrInATransaction() {
+        append(producers, 0, 0);
+        beginTransaction(producers, 1);
+        flood(2);
+        clock.advance(MIN_IDLE.toMillis());
+        append(producers, 0, 1);
+
+        assertTrue(flood(10_000) > CAPACITY - 5);
+        assertNotNull(producers.find(0));
+        assertTrue(producers.isInTransaction(1, (short) 0));
+        assertNull(producers.find(2));
+    }
+
+    @Test
+    void aLogWithFewProducersIsNotAffectedByAnother() {
+        var quiet = new ProducerStateTable(clock, budget);
+        append(quiet, 0, 0);
+        clock.advance(MIN_IDLE.toMillis());
+        flood(1);
+
+        assertTrue(quiet.tryAdmit());
+        assertNotNull(quiet.find(0));
+    }
+
+    @Test
+    void aFollowerStaysWithinBoundsAndReturnsItsMemory() {
+        for (int id = 0; id < 5 * CAPACITY; id++) append(producers, id, 0);
+        assertEquals(149, budget.usedPercent());
+        producers.releaseBudget();
+        assertEquals(0, budget.usedPercent());
+    }
+
+    /// Earlier releases wrote the producers in any order.
+    private List<ProducerSnapshot.Entry> largeSnapshot() {
+        var large = new ProducerStateTable(clock);
+        beginTransaction(large, 0);
+        for (int id = 1; id < 5_000; id++) {
+            clock.advance(1);
+            append(large, id, 0);
+        }
+        return large.toSnapshot().reversed();
+    }
+
+    private void assertRestoresTheLatest(ByteBuffer snapshot, int count) throws IOException {
+        producers.restore(ProducerSnapshot.decode(snapshot), 1, clock.monotonicNs());
+        assertTrue(producers.isInTransaction(0, (short) 0));
+        assertNotNull(producers.find(5_000 - count));
+        assertEquals(count + 1, producers.activeProducers().size());
+    }
+
+    @Test
+    void ofASnapshotThatDoesNotFitTheLatestProducersAndOpenTransactionsAreKept() throws IOException {
+        assertRestoresTheLatest(ProducerSnapshot.encode(largeSnapshot()), CAPACITY * 3 / 2 - 2);
+    }
+
+    @Test
+    void anotherReplicaGetsTheLatestProducersAndOpenTransactions() throws IOException {
+        assertRestoresTheLatest(ProducerSnapshot.encodeLatest(largeSnapshot(), 4_600), 100);
+    }
+}
