@@ -334,6 +334,8 @@ final class ModuleRules {
             Set.of(
                     "io/millrace/request/RequestMemory",
                     "io/millrace/request/SessionLimits",
+                    "io/millrace/request/coordinator/CoordinatorMemory",
+                    "io/millrace/request/quota/QuotaUsage",
                     "io/millrace/queue/delivery/LookaheadMemory"));
 
     private ModuleRules() {}

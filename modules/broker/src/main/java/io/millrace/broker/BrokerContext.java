@@ -6,6 +6,7 @@ import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.link.LinkRuntime;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.access.AccessRules;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.queue.delay.DelayedQueries;
 import io.millrace.queue.delivery.DeliveryContext;
 import io.millrace.queue.delivery.DeliveryMetrics;
@@ -106,13 +107,15 @@ public record BrokerContext(
     }
 
     FetchHandler fetchHandler() {
-        return new FetchHandler(
+        var handler = new FetchHandler(
                 shards,
                 new ColdReads(FileTaskRunner.of(shardContext)),
                 shardContext.clock(),
                 limits.fetchMaxBytes(),
-                SessionLimits.forHeap(limits.fetchSessions()),
+                SessionLimits.forHeap(ClientState.FETCH_SESSIONS, limits.fetchSessions()),
                 new Random(shardContext.incarnation().getMostSignificantBits()));
+        ClientState.FETCH_SESSIONS.exportUsage(shardContext.metrics(), handler::sessionsPercent);
+        return handler;
     }
 
     ShareRequests shareRequests() {
@@ -123,10 +126,12 @@ public record BrokerContext(
                 shardContext.codecs().reader(),
                 configs,
                 shardContext.clock());
-        return new ShareRequests(
+        var requests = new ShareRequests(
                 new ShareDeliveries(
                         shards, context, new DeliveryMetrics(shardContext.metrics()), LookaheadMemory.forHeap()),
-                SessionLimits.forHeap(limits.shareSessions()));
+                SessionLimits.forHeap(ClientState.SHARE_SESSIONS, limits.shareSessions()));
+        ClientState.SHARE_SESSIONS.exportUsage(shardContext.metrics(), requests::sessionsPercent);
+        return requests;
     }
 
     List<ProducerIdAllocator> producerIds() {

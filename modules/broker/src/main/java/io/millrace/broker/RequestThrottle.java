@@ -2,6 +2,7 @@ package io.millrace.broker;
 
 import io.millrace.metadata.quota.QuotaType;
 import io.millrace.model.Clock;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
@@ -36,6 +37,7 @@ final class RequestThrottle {
     RequestThrottle(Clock clock, Metrics metrics) {
         this.clock = clock;
         this.usage = new QuotaUsage(clock.monotonicNs());
+        ClientState.QUOTA_ENTITIES.exportUsage(metrics, usage::usedPercent);
         for (var type : QuotaType.values()) {
             if (type.isForIp()) continue;
             throttled.put(

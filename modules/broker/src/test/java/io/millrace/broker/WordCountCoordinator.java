@@ -53,7 +53,7 @@ public record WordCountCoordinator()
     }
 
     @Override
-    public WordCounter newStateMachine() {
+    public WordCounter newStateMachine(long heapBytes) {
         return new WordCounter();
     }
 

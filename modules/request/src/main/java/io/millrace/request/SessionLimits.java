@@ -1,5 +1,7 @@
 package io.millrace.request;
 
+import io.millrace.model.metrics.ClientState;
+
 /// The limits of the fetch session caches of all loops together.
 ///
 /// @param sessions   maximum number of sessions
@@ -9,12 +11,14 @@ public record SessionLimits(int sessions, int partitions) {
     /// Estimated heap of a session per partition; an upper bound.
     private static final long SESSION_BYTES_PER_PARTITION = 512;
 
-    /// All sessions together may take the maximum heap size divided by this.
-    private static final long HEAP_DIVISOR = 8;
-
-    /// Limits the partitions to as many as fit into an eighth of the heap.
-    public static SessionLimits forHeap(int sessions) {
-        long positions = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR / SESSION_BYTES_PER_PARTITION;
+    /// Limits the partitions to as many as fit into the budget of `kind`.
+    public static SessionLimits forHeap(ClientState kind, int sessions) {
+        long positions = kind.budgetBytes(Runtime.getRuntime().maxMemory()) / SESSION_BYTES_PER_PARTITION;
         return new SessionLimits(sessions, (int) Math.min(Integer.MAX_VALUE, positions));
+    }
+
+    /// How much of the tighter limit is used.
+    public long usedPercent(int usedSessions, int usedPartitions) {
+        return Math.max(100L * usedSessions / Math.max(1, sessions), 100L * usedPartitions / Math.max(1, partitions));
     }
 }

@@ -143,6 +143,21 @@ class MonitoringScenario {
     }
 
     @Test
+    void eachKindOfClientStateReportsItsUsage(BrokerProcess broker) throws Exception {
+        for (var kind : List.of(
+                "producers",
+                "transactional_ids",
+                "groups",
+                "group_members",
+                "share_states",
+                "fetch_sessions",
+                "share_sessions",
+                "quota_entities",
+                "metric_series"))
+            assertTrue(value(broker, "millrace_client_state_used_percent", kind).isPresent(), kind);
+    }
+
+    @Test
     void theLagOfAShareGroupIsReported(BrokerProcess broker) throws Exception {
         var topic = TestTopics.create(broker, "queue", 1);
         var group = TestTopics.uniqueName("workers");

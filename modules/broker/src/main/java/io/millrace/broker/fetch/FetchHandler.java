@@ -143,4 +143,12 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         return Promise.completed(
                 new FetchResponseData().setErrorCode(context.countError(code).code()));
     }
+
+    /// How full the sessions of the fullest loop are. Any thread.
+    public long sessionsPercent() {
+        return sessionsByLoop.stream()
+                .mapToLong(FetchSessionCache::usedPercent)
+                .max()
+                .orElse(0);
+    }
 }

@@ -1,5 +1,6 @@
 package io.millrace.broker.fetch;
 
+import io.millrace.request.SessionLimits;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
@@ -111,5 +112,10 @@ final class FetchSessionCache {
 
     private static boolean isUnused(FetchSession session, long nowNs) {
         return nowNs - session.lastUsedNs() >= MIN_AGE_NS;
+    }
+
+    /// For the threads that collect metrics, which may see earlier counts.
+    long usedPercent() {
+        return new SessionLimits(maxSessions, maxPartitions).usedPercent(sessions.size(), partitions);
     }
 }

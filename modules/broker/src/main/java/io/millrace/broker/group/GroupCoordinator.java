@@ -15,6 +15,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.model.record.LogRecord;
 import io.millrace.queue.retention.ConsumerRetention;
 import io.millrace.queue.retention.GroupPositionsHandler;
@@ -164,8 +165,10 @@ public final class GroupCoordinator
                 var groups = coordinator.stateMachine();
                 if (groups == null) continue;
                 coordinated.add(groups);
-                sources.add(reader -> groups.forEachOffset((group, topic, partition, offset) ->
-                        reader.onOffset(group, topic, partition, offset.offset(), 0)));
+                sources.add(reader -> groups.forEachOffset(
+                        lagMonitors.of(shard)::mayMeasure,
+                        (group, topic, partition, offset) ->
+                                reader.onOffset(group, topic, partition, offset.offset(), 0)));
             }
             lagMonitors.of(shard).startRound(sources);
             progress.refresh(coordinated);
@@ -186,8 +189,16 @@ public final class GroupCoordinator
         }
 
         @Override
-        public GroupStateMachine newStateMachine() {
-            return new GroupStateMachine(config);
+        public GroupStateMachine newStateMachine(long heapBytes) {
+            return new GroupStateMachine(config, heapBytes);
+        }
+
+        @Override
+        public List<Budget<GroupStateMachine>> budgets() {
+            return List.of(
+                    new Budget<>(ClientState.GROUPS, groups -> groups.memory().groupsPercent()),
+                    new Budget<>(
+                            ClientState.GROUP_MEMBERS, groups -> groups.memory().membersPercent()));
         }
 
         @Override

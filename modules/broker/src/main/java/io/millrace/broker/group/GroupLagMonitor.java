@@ -15,6 +15,7 @@ import io.millrace.request.FileTaskRunner;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -78,6 +79,9 @@ final class GroupLagMonitor {
     /// Offsets whose timestamp must be looked up, the longest waiting first.
     private final LinkedHashSet<PartitionLag> awaitingTimestamp = new LinkedHashSet<>();
 
+    /// How many of [#lags] each group has.
+    private final Map<String, Integer> countsByGroup = new HashMap<>();
+
     private long round;
     private boolean isRoundRunning;
     private long skipped;
@@ -111,6 +115,12 @@ final class GroupLagMonitor {
         readNextSource(List.copyOf(sources).iterator());
     }
 
+    /// Whether a source has to read the offsets of a group. There may be millions for which there are no gauges.
+    boolean mayMeasure(String group) {
+        // a round reads on until it has skipped an offset, for the warning
+        return skipped == 0 || countsByGroup.containsKey(group);
+    }
+
     void removeAll() {
         List.copyOf(lags.values()).forEach(this::remove);
     }
@@ -137,6 +147,7 @@ final class GroupLagMonitor {
             }
             lag = new PartitionLag(key, metrics);
             lags.put(key, lag);
+            countsByGroup.merge(group, 1, Integer::sum);
         }
         lag.onCommittedOffset(round, shard.image().sourceId(existing.get().id()), committedOffset, finished);
     }
@@ -305,6 +316,7 @@ final class GroupLagMonitor {
 
     private void remove(PartitionLag lag) {
         lags.remove(lag.key());
+        countsByGroup.computeIfPresent(lag.key().group(), (_, count) -> count == 1 ? null : count - 1);
         awaitingTimestamp.remove(lag);
         measuredOnNode.decrementAndGet();
         lag.removeGauges(metrics);
@@ -314,8 +326,7 @@ final class GroupLagMonitor {
         if (skipped == 0 || hasWarned) return;
         hasWarned = true;
         LOG.warn(
-                "this node has more than {} committed offsets of groups: {} of this event loop have no lag metrics",
-                MAX_MEASURED_OFFSETS,
-                skipped);
+                "this node has more than {} committed offsets of groups: the others have no lag metrics",
+                MAX_MEASURED_OFFSETS);
     }
 }

@@ -10,6 +10,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
@@ -111,8 +112,13 @@ public final class TransactionCoordinator implements TxnCommandRouter {
         }
 
         @Override
-        public TxnStateMachine newStateMachine() {
-            return new TxnStateMachine(config);
+        public TxnStateMachine newStateMachine(long heapBytes) {
+            return new TxnStateMachine(config, heapBytes);
+        }
+
+        @Override
+        public List<Budget<TxnStateMachine>> budgets() {
+            return List.of(new Budget<>(ClientState.TRANSACTIONAL_IDS, TxnStateMachine::usedPercent));
         }
 
         @Override

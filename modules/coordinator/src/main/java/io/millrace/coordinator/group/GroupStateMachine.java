@@ -93,6 +93,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -100,27 +101,35 @@ import org.jspecify.annotations.Nullable;
 /// by the kind of group: [ClassicGroup], in which a member assigns partitions, [ConsumerGroup], in which the server
 /// does, [ShareGroup], in which members share them, or [StreamsGroup], in which the server assigns tasks.
 ///
-/// Memory is bounded: groups, members, issued member ids and metadata by [GroupCoordinatorConfig], committed
-/// offsets by the partitions that exist, since the caller commits to no others, and offsets of open transactions
-/// by [#MAX_PENDING_OFFSETS].
+/// Memory is bounded by [GroupMemory], and that of a single group by [GroupCoordinatorConfig].
 public final class GroupStateMachine implements StateMachine<GroupCommand, GroupRecord, GroupResponse> {
 
     /// Limit of offsets in open transactions; further commits fail with a retriable error.
     static final int MAX_PENDING_OFFSETS = 100_000;
 
     private final GroupCoordinatorConfig config;
+    private final GroupMemory memory;
     private final Map<String, Group> groups = new HashMap<>();
     private final OpenTransactions openTransactions = new OpenTransactions();
 
     /// Null until the shard is loaded; until then metadata changes are ignored.
     private @Nullable ClusterView cluster;
 
+    /// Without a budget for the heap.
     public GroupStateMachine(GroupCoordinatorConfig config) {
+        this(config, Long.MAX_VALUE);
+    }
+
+    /// @param heapBytes this shard's part of the heap, from which its budget follows
+    public GroupStateMachine(GroupCoordinatorConfig config, long heapBytes) {
         this.config = config;
+        this.memory = new GroupMemory(heapBytes);
     }
 
     @Override
     public Decision<GroupCommand, GroupRecord, GroupResponse> decide(GroupCommand command, long nowMs) {
+        var refusal = memory.refusal(command, groups);
+        if (refusal != null) return refusal;
         return switch (command) {
             case Heartbeat heartbeat -> heartbeat(heartbeat, nowMs);
             case CommitOffsets commit -> commit(commit, nowMs);
@@ -167,6 +176,11 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
 
     @Override
     public void apply(GroupRecord record) {
+        if (record instanceof TransactionEnded) change(record); // of several groups
+        else memory.track(groups, record.group(), () -> change(record));
+    }
+
+    private void change(GroupRecord record) {
         switch (record) {
             case OffsetCommitted committed ->
                 offsets(record).commit(committed.topic(), committed.partition(), committed.offset());
@@ -201,9 +215,14 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
         return groups.size();
     }
 
-    /// Visits all committed offsets, for metrics such as consumer lag.
-    public void forEachOffset(OffsetVisitor reader) {
+    public GroupMemory memory() {
+        return memory;
+    }
+
+    /// Visits the committed offsets of some groups, for metrics such as consumer lag.
+    public void forEachOffset(Predicate<String> isWanted, OffsetVisitor reader) {
         for (var group : groups.values()) {
+            if (!isWanted.test(group.id())) continue;
             group.offsets()
                     .forEach((topic, offsets) -> offsets.forEach(
                             (partition, offset) -> reader.onOffset(group.id(), topic, partition, offset)));
@@ -372,7 +391,7 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
     }
 
     private boolean isFull() {
-        return groups.size() >= config.sizes().maxGroups();
+        return groups.size() >= config.sizes().maxGroups() || memory.groupsPercent() >= 100;
     }
 
     private GroupOffsets offsets(GroupRecord record) {
@@ -439,7 +458,11 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
         for (var offset : openTransactions.remove(ended.producerId())) {
             var group = groups.get(offset.group());
             if (group == null) continue;
-            group.offsets().endTransaction(ended.producerId(), ended.isCommit(), offset.topic(), offset.partition());
+            memory.track(
+                    groups,
+                    group.id(),
+                    () -> group.offsets()
+                            .endTransaction(ended.producerId(), ended.isCommit(), offset.topic(), offset.partition()));
         }
     }
 

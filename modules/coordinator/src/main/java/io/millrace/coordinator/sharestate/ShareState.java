@@ -14,7 +14,7 @@ import java.util.List;
 public record ShareState(
         int epoch, int leaderEpoch, long startOffset, int completeCount, List<StateBatch> batches, Progress progress) {
     /// About the heap of a [StateBatch].
-    private static final int BATCH_BYTES = 100;
+    static final int BATCH_BYTES = 100;
 
     /// The start offset is chosen by `share.auto.offset.reset` at the first delivery.
     public static final long UNKNOWN_OFFSET = -1;

@@ -17,6 +17,7 @@ import io.millrace.coordinator.sharestate.ShareRecord.Update;
 import io.millrace.coordinator.sharestate.ShareResponse.Done;
 import io.millrace.coordinator.sharestate.ShareResponse.Found;
 import io.millrace.coordinator.sharestate.ShareResponse.Refused;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.Effect;
 import io.millrace.model.statemachine.StateMachine;
@@ -31,7 +32,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Only the newest leader of a partition can change a state, and only while the group's offsets are not reset.
 /// What it has written is never taken back ([ShareState#after]).
 ///
-/// Memory is bounded by [ShareCoordinatorConfig]. The log is kept short by [LogPruningRules].
+/// Memory is bounded by [ShareCoordinatorConfig] and the heap. The log is kept short by [LogPruningRules].
 public final class ShareStateMachine implements StateMachine<ShareCommand, ShareRecord, ShareResponse> {
 
     /// 2026-01-01, so that seconds since then are valid epochs for 68 years.
@@ -43,9 +44,20 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     /// @param snapshotAt [#recordCount] before the last snapshot
     record StoredState(ShareState state, int snapshotEpoch, int updates, long createdMs, long snapshotAt) {}
 
+    /// The heap of a state without its group id and batches.
+    private static final int STATE_BYTES = 280;
+
+    /// Groups stall if they cannot store batches, so these may take this many times the budget.
+    private static final int BATCH_BUDGET_FACTOR = 4;
+
     private final ShareCoordinatorConfig config;
+    private final long maxBytes;
+    private final long maxBatches;
     private final Map<SharePartition, StoredState> states = new LinkedHashMap<>();
     private int batchCount;
+
+    /// Written on the loop of the shard, and read by the threads that collect metrics.
+    private volatile long usedBytes;
 
     /// The largest epoch of a deleted state.
     private int deletedEpoch = -1;
@@ -56,8 +68,16 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     /// What [#recordCount] was when the first record was written that is still needed.
     private long prunedCount;
 
+    /// Without a budget for the heap.
     public ShareStateMachine(ShareCoordinatorConfig config) {
+        this(config, Long.MAX_VALUE);
+    }
+
+    /// @param heapBytes this shard's part of the heap, from which its budget follows
+    public ShareStateMachine(ShareCoordinatorConfig config, long heapBytes) {
         this.config = config;
+        this.maxBytes = ClientState.SHARE_STATES.budgetBytes(heapBytes);
+        this.maxBatches = Math.min(config.maxBatches(), maxBytes / ShareState.BATCH_BYTES * BATCH_BUDGET_FACTOR);
     }
 
     @Override
@@ -95,7 +115,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
         int epoch = stored == null ? Math.max(initialize.epoch(), unusedEpoch(nowMs)) : initialize.epoch();
         var initial = ShareState.initial(epoch, leaderEpoch, initialize.startOffset());
         if (stored == null) {
-            return states.size() >= config.maxStates()
+            return states.size() >= config.maxStates() || usedPercent() >= 100
                     ? refuse(initialize.token(), Errors.POLICY_VIOLATION)
                     : changeTo(new Snapshot(partition, 0, initial, nowMs, nowMs), initialize.token(), new Done());
         }
@@ -152,9 +172,9 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
     /// Changes that need no more memory are always possible: groups must be able to make progress. Each change
     /// adds at most two batches, which mostly makes it unnecessary to merge the batches here.
     private boolean exceedsMemory(ShareState current, Update update) {
-        if (batchCount + 2L * ShareState.size(update.batches(), update.progress()) <= config.maxBatches()) return false;
+        if (batchCount + 2L * ShareState.size(update.batches(), update.progress()) <= maxBatches) return false;
         int added = after(current, update).size() - current.size();
-        return added > 0 && batchCount + added > config.maxBatches();
+        return added > 0 && batchCount + added > maxBatches;
     }
 
     private static ShareState after(ShareState current, Update update) {
@@ -201,7 +221,7 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
                 recordCount++;
                 var removed = states.remove(partition);
                 if (removed == null) return;
-                batchCount -= removed.state().size();
+                count(partition, -1, -removed.state().size());
                 deletedEpoch = Math.max(deletedEpoch, removed.state().epoch());
             }
             case Pruned(long count) -> prunedCount = count;
@@ -210,8 +230,22 @@ public final class ShareStateMachine implements StateMachine<ShareCommand, Share
 
     private void replace(SharePartition partition, StoredState after) {
         var before = states.put(partition, after);
-        batchCount += after.state().size();
-        if (before != null) batchCount -= before.state().size();
+        if (before == null) count(partition, 1, after.state().size());
+        else count(partition, 0, after.state().size() - before.state().size());
+    }
+
+    private void count(SharePartition partition, int addedStates, int addedBatches) {
+        batchCount += addedBatches;
+        long withBatches = usedBytes + (long) addedBatches * ShareState.BATCH_BYTES;
+        usedBytes = withBatches
+                + addedStates
+                        * (STATE_BYTES
+                                + (long) Character.BYTES * partition.group().length());
+    }
+
+    /// From 100 on, new states are refused. Any thread.
+    public long usedPercent() {
+        return usedBytes * 100 / maxBytes;
     }
 
     /// The number of states.

@@ -18,6 +18,7 @@ import io.millrace.coordinator.txn.TxnRecord.TransactionChanged;
 import io.millrace.coordinator.txn.TxnRecord.TransactionCompleted;
 import io.millrace.coordinator.txn.TxnRecord.TransactionalIdExpired;
 import io.millrace.coordinator.txn.TxnResponse.Described;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.StateMachine;
 import java.util.HashMap;
@@ -33,21 +34,37 @@ import org.jspecify.annotations.Nullable;
 /// final with the record that prepares it. Until it is complete, a timer or a task moves it on
 /// ([TxnDecisions]), also after a coordinator failover.
 ///
-/// Memory is bounded: ids by [TxnCoordinatorConfig], partitions by those that exist, since the caller adds no
-/// others.
+/// When the budget for the heap is used up, new ids are refused. Idle ids are not evicted, because that would be
+/// fatal for their producers.
 public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord, TxnResponse> {
 
     /// Ids are stored with a length of at most 32,767 bytes, and a char takes at most 3 bytes in UTF-8.
     private static final int MAX_ID_CHARS = 32_767 / 3;
 
+    /// The heap of an id without its name and partitions.
+    private static final int ID_BYTES = 240;
+
+    private static final long PARTITION_BYTES = 120;
+
     private final TxnCoordinatorConfig config;
+    private final long maxBytes;
     private final Map<String, TransactionMetadata> transactions = new LinkedHashMap<>();
 
     /// Tokens of EndTxn requests that wait for markers, by transactional id.
     private final Map<String, Long> pendingEndTxn = new HashMap<>();
 
+    /// Written on the loop of the shard, and read by the threads that collect metrics.
+    private volatile long usedBytes;
+
+    /// Without a budget for the heap.
     public TxnStateMachine(TxnCoordinatorConfig config) {
+        this(config, Long.MAX_VALUE);
+    }
+
+    /// @param heapBytes this shard's part of the heap, from which its budget follows
+    public TxnStateMachine(TxnCoordinatorConfig config, long heapBytes) {
         this.config = config;
+        this.maxBytes = ClientState.TRANSACTIONAL_IDS.budgetBytes(heapBytes);
     }
 
     @Override
@@ -79,12 +96,30 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
     @Override
     public void apply(TxnRecord record) {
         switch (record) {
-            case TransactionChanged(var transaction) -> transactions.put(transaction.id(), transaction);
-            case TransactionCompleted(var transaction) -> transactions.put(transaction.id(), transaction);
-            case TransactionalIdExpired(var id) -> transactions.remove(id);
+            case TransactionChanged(var transaction) -> replace(transaction.id(), transaction);
+            case TransactionCompleted(var transaction) -> replace(transaction.id(), transaction);
+            case TransactionalIdExpired(var id) -> replace(id, null);
             case EndTxnWaiting(var id, long token) -> pendingEndTxn.put(id, token);
             case EndTxnAnswered(var id) -> pendingEndTxn.remove(id);
         }
+    }
+
+    private void replace(String id, @Nullable TransactionMetadata after) {
+        var before = after == null ? transactions.remove(id) : transactions.put(id, after);
+        long otherBytes = usedBytes - heapBytes(before);
+        usedBytes = otherBytes + heapBytes(after);
+    }
+
+    private static long heapBytes(@Nullable TransactionMetadata transaction) {
+        if (transaction == null) return 0;
+        return ID_BYTES
+                + (long) Character.BYTES * transaction.id().length()
+                + transaction.partitions().size() * PARTITION_BYTES;
+    }
+
+    /// From 100 on, new ids are refused. Any thread.
+    public long usedPercent() {
+        return usedBytes * 100 / maxBytes;
     }
 
     /// The number of transactional ids.
@@ -105,7 +140,8 @@ public final class TxnStateMachine implements StateMachine<TxnCommand, TxnRecord
         }
         var current = transactions.get(init.id());
         if (current != null) return InitProducerIdRules.decide(current, init, nowMs);
-        if (transactions.size() >= config.maxIds()) return TxnDecisions.refuse(init.token(), Errors.POLICY_VIOLATION);
+        if (transactions.size() >= config.maxIds() || usedPercent() >= 100)
+            return TxnDecisions.refuse(init.token(), Errors.POLICY_VIOLATION);
         return InitProducerIdRules.decideNew(init, config.firstEpoch(), nowMs);
     }
 

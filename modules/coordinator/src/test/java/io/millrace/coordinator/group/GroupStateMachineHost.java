@@ -61,7 +61,11 @@ public final class GroupStateMachineHost {
     }
 
     public GroupStateMachineHost(GroupCoordinatorConfig config) {
-        stateMachine = new GroupStateMachine(config);
+        this(config, Long.MAX_VALUE);
+    }
+
+    public GroupStateMachineHost(GroupCoordinatorConfig config, long heapBytes) {
+        stateMachine = new GroupStateMachine(config, heapBytes);
     }
 
     public long nowMs() {

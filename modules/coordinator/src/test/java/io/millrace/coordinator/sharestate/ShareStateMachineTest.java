@@ -188,6 +188,16 @@ class ShareStateMachineTest {
     }
 
     @Test
+    void theHeapLimitsTheStates() {
+        machine = new ShareStateMachine(config, 4_000);
+        submit(new Initialize(1, FIRST, 0, 0));
+        assertEquals(refused(Errors.POLICY_VIOLATION), submit(new Initialize(1, SECOND, 0, 0)));
+        assertEquals(DONE, submit(write(FIRST, 0, 0, 0, batch(0, 1, AVAILABLE, 1))));
+        submit(new Delete(1, FIRST));
+        assertEquals(0, machine.usedPercent());
+    }
+
+    @Test
     void theNumberOfStatesAndBatchesIsLimited() {
         restartWith(new ShareCoordinatorConfig(500, 10_000, 10, 1, 4, 5_000));
         submit(new Initialize(1, FIRST, 0, 0));

@@ -167,4 +167,17 @@ class InitProducerIdRulesTest {
         }
         shard.refused(Errors.INVALID_PRODUCER_ID_MAPPING, add(new ProducerIdAndEpoch(1, (short) 0), ORDERS));
     }
+
+    @Test
+    void withoutMemoryOnlyNewIdsAreRefused() {
+        var small = new TxnStateMachine(TxnCoordinatorConfig.defaults(), 1_000);
+        var known = new TxnCommand.InitProducerId(1, "known", 1_000, ProducerIdAndEpoch.NONE, 1);
+        var other = new TxnCommand.InitProducerId(2, "other", 1_000, ProducerIdAndEpoch.NONE, 2);
+        small.decide(known, 0).records().forEach(small::apply);
+
+        assertEquals(TxnDecisions.refuse(2, Errors.POLICY_VIOLATION), small.decide(other, 0));
+        assertEquals(1, small.decide(known, 0).records().size());
+        small.apply(new TxnRecord.TransactionalIdExpired("known"));
+        assertEquals(0, small.usedPercent());
+    }
 }

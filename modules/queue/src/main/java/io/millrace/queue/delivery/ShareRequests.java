@@ -63,4 +63,12 @@ public final class ShareRequests {
         if (!request.image().level().includes(ClusterLevel.QUEUES)) return Errors.UNSUPPORTED_VERSION;
         return lease.isValid() ? Errors.NONE : Errors.INVALID_REQUEST;
     }
+
+    /// How full the sessions of the fullest loop are. Any thread.
+    public long sessionsPercent() {
+        return sessionsByLoop.stream()
+                .mapToLong(ShareSessions::usedPercent)
+                .max()
+                .orElse(0);
+    }
 }

@@ -124,4 +124,9 @@ final class ShareSessions {
     int size() {
         return sessions.size();
     }
+
+    /// For the threads that collect metrics, which may see earlier counts.
+    long usedPercent() {
+        return limits.usedPercent(sessions.size(), partitionCount);
+    }
 }

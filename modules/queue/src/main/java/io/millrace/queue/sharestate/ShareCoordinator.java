@@ -9,6 +9,7 @@ import io.millrace.coordinator.sharestate.ShareStateMachine;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
@@ -20,6 +21,7 @@ import io.millrace.request.coordinator.CoordinatorKind;
 import io.millrace.request.coordinator.CoordinatorRuntime;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -105,8 +107,13 @@ public final class ShareCoordinator {
         }
 
         @Override
-        public ShareStateMachine newStateMachine() {
-            return new ShareStateMachine(config);
+        public ShareStateMachine newStateMachine(long heapBytes) {
+            return new ShareStateMachine(config, heapBytes);
+        }
+
+        @Override
+        public List<Budget<ShareStateMachine>> budgets() {
+            return List.of(new Budget<>(ClientState.SHARE_STATES, ShareStateMachine::usedPercent));
         }
 
         @Override

@@ -2,15 +2,18 @@ package io.millrace.request.coordinator;
 
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.model.PartitionId;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.StateMachine;
 import io.millrace.replica.Shard;
 import io.millrace.replica.host.TaskExecutor;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +30,19 @@ public interface CoordinatorKind<M extends StateMachine<C, R, A>, C, R, A> {
     String topic();
 
     /// Creates an empty state machine.
-    M newStateMachine();
+    ///
+    /// @param heapBytes its part of the heap, from which its budgets follow
+    M newStateMachine(long heapBytes);
+
+    /// A budget of a state machine.
+    ///
+    /// @param usedPercent may be called on any thread
+    record Budget<M>(ClientState kind, ToLongFunction<M> usedPercent) {}
+
+    /// The budgets that each state machine has.
+    default List<Budget<M>> budgets() {
+        return List.of();
+    }
 
     /// Encodes a durable record.
     ///

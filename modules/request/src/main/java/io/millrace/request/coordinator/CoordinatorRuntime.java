@@ -56,7 +56,8 @@ public final class CoordinatorRuntime<M extends StateMachine<C, R, A>, C, R, A> 
                 context.codecs().reader(),
                 new ColdReads(FileTaskRunner.of(context)),
                 context.clock(),
-                context.peers());
+                context.peers(),
+                new CoordinatorMemory<>(kind.budgets(), context.metrics()));
         for (var _ : shards.all()) coordinatorsByLoop.add(new HashMap<>());
     }
 

@@ -58,7 +58,12 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
 
     /// The dependencies that all shards of a kind share.
     record Setup<M extends StateMachine<C, R, A>, C, R, A>(
-            CoordinatorKind<M, C, R, A> kind, RecordReader reader, ColdReads coldReads, Clock clock, Peers peers) {}
+            CoordinatorKind<M, C, R, A> kind,
+            RecordReader reader,
+            ColdReads coldReads,
+            Clock clock,
+            Peers peers,
+            CoordinatorMemory<M> memory) {}
 
     private final Setup<M, C, R, A> setup;
     private final CoordinatorKind<M, C, R, A> kind;
@@ -90,7 +95,11 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
         this.topicId = topicId;
         this.index = index;
         this.epoch = epoch;
-        this.stateMachine = kind.newStateMachine();
+        int partitions = shard.image()
+                .topic(topicId)
+                .map(topic -> topic.partitions().size())
+                .orElse(1);
+        this.stateMachine = setup.memory().allocate(partitions, kind::newStateMachine);
         this.clock = new CoordinatorClock(setup.clock());
         this.host = new StateMachineHost<>(
                 stateMachine,
@@ -203,6 +212,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
         if (isClosed) return;
         try {
             host.flush();
+            setup.memory().warnIfFull(stateMachine);
         } catch (IOException | RuntimeException e) { // the host has closed itself and reported the failure
             LOG.error("the coordinator on partition {}-{} failed; it will be reloaded", kind.topic(), index, e);
         }
@@ -214,6 +224,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
 
     void close(Errors code) {
         isClosed = true;
+        setup.memory().release(stateMachine);
         if (log.partition != null) log.partition.removeListener(partitionListener);
         host.close(code);
     }
@@ -334,6 +345,7 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
             return;
         }
         isLoaded = true;
+        setup.memory().warnIfFull(stateMachine);
         clock.start(partition.lastAppendNs());
         host.onReplayed(kind.loadedCommand(shard), partition.highWatermark());
         partition.addListener(partitionListener);

@@ -1,6 +1,7 @@
 package io.millrace.request.quota;
 
 import io.millrace.model.RateLimit;
+import io.millrace.model.metrics.ClientState;
 import io.millrace.request.quota.ClientQuotas.Quota;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,11 +9,16 @@ import java.util.concurrent.atomic.AtomicLong;
 /// What clients have used of their quotas on this node. The event loops share it, because a client may have
 /// connections on several; it is touched only for clients with a quota.
 ///
-/// At most [#MAX_SHARERS] are remembered. When there are more, those that have used least are forgotten, once in a
-/// second; until then, the requests of new ones are limited one by one.
+/// As many are remembered as fit into the budget. When there are more, those that have used least are forgotten,
+/// once in a second; until then, the requests of new ones are limited one by one.
 public final class QuotaUsage {
 
-    static final int MAX_SHARERS = 50_000;
+    /// The heap of an entry whose user and client id have usual lengths.
+    private static final int ENTRY_BYTES = 400;
+
+    /// With more than 50,000, a cleanup would hold up its loop.
+    static final int MAX_SHARERS = Math.clamp(
+            ClientState.QUOTA_ENTITIES.budgetBytes(Runtime.getRuntime().maxMemory()) / ENTRY_BYTES, 1, 50_000);
 
     private static final long CLEANUP_INTERVAL_NS = 1_000_000_000;
 
@@ -41,6 +47,11 @@ public final class QuotaUsage {
     long excessNs(Quota quota, long nowNs) {
         var until = usedUntilNs.get(quota);
         return until == null ? 0 : RateLimit.excessNs(until, nowNs);
+    }
+
+    /// How much of the budget is used.
+    public long usedPercent() {
+        return 100L * size() / MAX_SHARERS;
     }
 
     int size() {

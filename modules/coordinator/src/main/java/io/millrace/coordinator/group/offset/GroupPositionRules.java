@@ -49,7 +49,7 @@ public final class GroupPositionRules {
                     var topicIds = shareGroup.statePartitions().topics().keySet();
                     addTo(ofAllShareGroups, topicIds, group);
                 } else {
-                    var topics = group.offsets().all().keySet();
+                    var topics = group.offsets().committedTopics();
                     addTo(ofAllGroups, topics, group);
                 }
             }
@@ -81,7 +81,7 @@ public final class GroupPositionRules {
         }
 
         private void addConsumers(Group group) {
-            var offsets = group.offsets().all().getOrDefault(topic.topic(), Map.of());
+            var offsets = group.offsets().ofTopic(topic.topic());
             if (offsets.values().stream().noneMatch(offset -> offset.mayBelongTo(topic.topicId()))) return;
             for (int partition : topic.partitions()) {
                 var offset = offsets.get(partition);

@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// Deletes committed offsets and groups, on request or because a topic was deleted.
 public final class OffsetDeletionRules {
 
+    /// The offsets of a deleted topic go in steps: their records take far more memory than the offsets.
+    private static final int MAX_RECORDS_PER_STEP = 4_096;
+
+    private static final long STEP_INTERVAL_MS = 10;
+
     private OffsetDeletionRules() {}
 
     /// Offsets of topics that members subscribe to are not deleted.
@@ -83,15 +88,22 @@ public final class OffsetDeletionRules {
         var records = new ArrayList<GroupRecord>();
         var effects = new ArrayList<Effect<GroupCommand, GroupResponse>>();
         for (var group : groups) {
-            if (group instanceof ShareGroup shareGroup) {
-                var decision = ShareStateRules.decide(shareGroup, deleted);
-                records.addAll(decision.records());
-                effects.addAll(decision.effects());
-            }
+            if (records.size() >= MAX_RECORDS_PER_STEP)
+                return new Decision<>(
+                        records,
+                        List.of(new Effect.SetTimer<>(
+                                TimerKeys.topicDeletion(deleted.topicId()), STEP_INTERVAL_MS, deleted)));
             for (int partition : group.offsets().partitions(deleted.topic())) {
                 if (group.offsets().mayBelongTo(deleted.topicId(), deleted.topic(), partition)) {
                     records.add(new OffsetDeleted(group.id(), deleted.topic(), partition));
                 }
+            }
+        }
+        for (var group : groups) {
+            if (group instanceof ShareGroup shareGroup) {
+                var decision = ShareStateRules.decide(shareGroup, deleted);
+                records.addAll(decision.records());
+                effects.addAll(decision.effects());
             }
         }
         return new Decision<>(records, effects);

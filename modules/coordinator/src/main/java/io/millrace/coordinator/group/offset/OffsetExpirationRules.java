@@ -52,15 +52,15 @@ public final class OffsetExpirationRules {
     private static void expire(Group group, long nowMs, GroupCoordinatorConfig config, List<GroupRecord> records) {
         int recordsBefore = records.size();
         int offsetCount = 0;
-        for (var topic : group.offsets().all().entrySet()) {
-            boolean isSubscribed = group.isSubscribedTo(topic.getKey());
-            for (var partition : topic.getValue().entrySet()) {
+        for (var topic : group.offsets().committedTopics()) {
+            boolean isSubscribed = group.isSubscribedTo(topic);
+            for (var partition : group.offsets().ofTopic(topic).entrySet()) {
                 offsetCount++;
                 boolean isKept = isSubscribed
-                        || group.offsets().isPending(topic.getKey(), partition.getKey())
+                        || group.offsets().isPending(topic, partition.getKey())
                         || !isExpired(group, partition.getValue(), nowMs, config);
                 if (isKept) continue;
-                records.add(new OffsetDeleted(group.id(), topic.getKey(), partition.getKey()));
+                records.add(new OffsetDeleted(group.id(), topic, partition.getKey()));
             }
         }
         boolean isEverythingExpired = records.size() - recordsBefore == offsetCount

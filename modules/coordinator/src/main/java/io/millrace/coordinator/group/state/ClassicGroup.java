@@ -23,16 +23,22 @@ import org.jspecify.annotations.Nullable;
 /// 3. No id in `pendingMemberIds` is a member's id.
 public final class ClassicGroup implements Group {
 
+    private static final int EMPTY_BYTES = 160;
+
     private final String id;
-    private final Map<String, ClassicGroupMember> members = new LinkedHashMap<>();
-    private final Map<String, String> staticMembers = new HashMap<>();
-    private final Set<String> pendingMemberIds = new LinkedHashSet<>();
-    private final Map<String, Integer> protocolSupporters = new HashMap<>();
+
+    // Most groups have no members, and share these empty collections.
+    private Map<String, ClassicGroupMember> members = Collections.emptyMap();
+    private Map<String, String> staticMembers = Collections.emptyMap();
+    private Set<String> pendingMemberIds = Collections.emptySet();
+    private Map<String, Integer> protocolSupporters = Collections.emptyMap();
+
     private final GroupOffsets offsets;
     private ClassicGroupMetadata metadata = ClassicGroupMetadata.EMPTY;
     private int joiningCount;
     private int expectedSyncs;
     private long protocolBytes;
+    private long assignmentBytes;
 
     public ClassicGroup(String id, GroupOffsets offsets) {
         this.id = id;
@@ -111,6 +117,16 @@ public final class ClassicGroup implements Group {
     }
 
     @Override
+    public long ownHeapBytes() {
+        return EMPTY_BYTES;
+    }
+
+    @Override
+    public long memberHeapBytes() {
+        return (members.size() + pendingMemberIds.size()) * MEMBER_BYTES + protocolBytes + assignmentBytes;
+    }
+
+    @Override
     public GroupOffsets offsets() {
         return offsets;
     }
@@ -151,24 +167,32 @@ public final class ClassicGroup implements Group {
     }
 
     public void put(ClassicGroupMember member) {
+        if (members.isEmpty()) {
+            members = new LinkedHashMap<>();
+            staticMembers = new HashMap<>();
+            protocolSupporters = new HashMap<>();
+        }
         adjustCounts(members.put(member.id(), member), -1);
         adjustCounts(member, 1);
         if (member.instanceId() != null) staticMembers.put(member.instanceId(), member.id());
-        pendingMemberIds.remove(member.id());
+        removePendingMember(member.id());
     }
 
     public void remove(String memberId) {
         var removed = members.remove(memberId);
         adjustCounts(removed, -1);
         if (removed != null && removed.instanceId() != null) staticMembers.remove(removed.instanceId(), memberId);
+        if (members.isEmpty()) clearMembers();
     }
 
     public void addPendingMember(String memberId) {
+        if (pendingMemberIds.isEmpty()) pendingMemberIds = new LinkedHashSet<>();
         pendingMemberIds.add(memberId);
     }
 
     public void removePendingMember(String memberId) {
         pendingMemberIds.remove(memberId);
+        if (pendingMemberIds.isEmpty()) pendingMemberIds = Collections.emptySet();
     }
 
     public void restore(GroupStored stored) {
@@ -204,9 +228,10 @@ public final class ClassicGroup implements Group {
     }
 
     private void clearMembers() {
-        members.clear();
-        staticMembers.clear();
-        protocolSupporters.clear();
+        members = Collections.emptyMap();
+        staticMembers = Collections.emptyMap();
+        protocolSupporters = Collections.emptyMap();
+        assignmentBytes = 0;
         joiningCount = 0;
         expectedSyncs = 0;
         protocolBytes = 0;
@@ -214,6 +239,7 @@ public final class ClassicGroup implements Group {
 
     private void adjustCounts(@Nullable ClassicGroupMember member, int change) {
         if (member == null) return;
+        assignmentBytes += (long) change * member.assignment().sizeBytes();
         if (member.isJoining()) joiningCount += change;
         if (member.pendingRequests().isSyncExpected()) expectedSyncs += change;
         for (var protocol : member.options().protocols()) {

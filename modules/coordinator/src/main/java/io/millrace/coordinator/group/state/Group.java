@@ -6,12 +6,24 @@ import java.util.OptionalLong;
 /// A group of any kind: an id and committed offsets.
 public sealed interface Group permits ClassicGroup, ServerAssignedGroup, StreamsGroup {
 
+    /// The heap of a member with its timers, without subscription and assignment.
+    long MEMBER_BYTES = 800;
+
+    /// The heap of a partition in an assignment.
+    long PARTITION_BYTES = 100;
+
     String id();
 
     GroupOffsets offsets();
 
     /// Whether the group has no members.
     boolean isEmpty();
+
+    /// The approximate memory of the group without its id, offsets and members.
+    long ownHeapBytes();
+
+    /// The approximate memory of the members, with their subscriptions and assignments.
+    long memberHeapBytes();
 
     /// Whether a member subscribes to `topic`. If the subscriptions are unknown, consumers are assumed to.
     boolean isSubscribedTo(String topic);

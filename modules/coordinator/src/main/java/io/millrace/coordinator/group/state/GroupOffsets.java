@@ -15,24 +15,40 @@ import org.jspecify.annotations.Nullable;
 /// changes its protocol.
 public final class GroupOffsets {
 
-    private final Map<String, Map<Integer, CommittedOffset>> byTopic = new LinkedHashMap<>();
+    /// The heap of an offset in an open transaction.
+    private static final int PENDING_BYTES = 320;
+
+    private final Map<String, TopicOffsets> byTopic = LinkedHashMap.newLinkedHashMap(1);
 
     /// Offsets of open transactions, by topic and partition.
-    private final Map<String, Map<Integer, PendingTxnOffsets>> pending = new LinkedHashMap<>();
+    private final Map<String, Map<Integer, PendingTxnOffsets>> pending = new TreeMap<>();
+
+    private long heapBytes;
 
     /// Whether there are neither committed offsets nor offsets of open transactions.
     public boolean isEmpty() {
         return byTopic.isEmpty() && pending.isEmpty();
     }
 
-    /// Committed offsets by topic, then by partition.
-    public Map<String, Map<Integer, CommittedOffset>> all() {
-        return Collections.unmodifiableMap(byTopic);
+    /// The approximate memory of the offsets, including those of open transactions.
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /// The topics that have committed offsets.
+    public Set<String> committedTopics() {
+        return Collections.unmodifiableSet(byTopic.keySet());
+    }
+
+    /// A copy of the committed offsets of a topic, by partition.
+    public Map<Integer, CommittedOffset> ofTopic(String topic) {
+        var topicOffsets = byTopic.get(topic);
+        return topicOffsets == null ? Map.of() : topicOffsets.toMap();
     }
 
     /// Visits the committed offsets of each topic, by partition.
     public void forEach(BiConsumer<String, Map<Integer, CommittedOffset>> consumer) {
-        byTopic.forEach(consumer);
+        byTopic.forEach((topic, offsets) -> consumer.accept(topic, offsets.toMap()));
     }
 
     public @Nullable CommittedOffset committed(String topic, int partition) {
@@ -47,12 +63,18 @@ public final class GroupOffsets {
     }
 
     public void delete(String topic, int partition) {
-        remove(byTopic, topic, partition);
-        remove(pending, topic, partition);
+        removePending(topic, partition);
+        var topicOffsets = byTopic.get(topic);
+        if (topicOffsets == null) return;
+        heapBytes -= topicOffsets.heapBytes();
+        topicOffsets.remove(partition);
+        if (topicOffsets.isEmpty()) byTopic.remove(topic);
+        else heapBytes += topicOffsets.heapBytes();
     }
 
     /// Adds an offset that takes effect when the producer's open transaction is committed.
     public void addPending(long producerId, String topic, int partition, CommittedOffset offset) {
+        if (!isPending(topic, partition)) heapBytes += PENDING_BYTES;
         pending.computeIfAbsent(topic, _ -> new TreeMap<>())
                 .computeIfAbsent(partition, _ -> new PendingTxnOffsets())
                 .add(producerId, offset);
@@ -64,7 +86,7 @@ public final class GroupOffsets {
         if (pendingOffsets == null) return;
         var offset = pendingOffsets.endTransaction(producerId, isCommit);
         if (offset != null) put(topic, partition, offset);
-        if (pendingOffsets.isEmpty()) remove(pending, topic, partition);
+        if (pendingOffsets.isEmpty()) removePending(topic, partition);
     }
 
     /// Whether an open transaction may change the committed offset.
@@ -85,7 +107,7 @@ public final class GroupOffsets {
 
     /// The partitions of a topic that have such offsets.
     public Set<Integer> partitions(String topic) {
-        var partitions = new TreeSet<>(byTopic.getOrDefault(topic, Map.of()).keySet());
+        var partitions = new TreeSet<>(ofTopic(topic).keySet());
         partitions.addAll(pending.getOrDefault(topic, Map.of()).keySet());
         return partitions;
     }
@@ -103,13 +125,21 @@ public final class GroupOffsets {
     }
 
     private void put(String topic, int partition, CommittedOffset offset) {
-        byTopic.computeIfAbsent(topic, _ -> new TreeMap<>()).put(partition, offset);
+        var topicOffsets = byTopic.get(topic);
+        if (topicOffsets == null) {
+            topicOffsets = new TopicOffsets(offset);
+            byTopic.put(topic.intern(), topicOffsets); // all groups share the name
+        } else {
+            heapBytes -= topicOffsets.heapBytes();
+        }
+        topicOffsets.put(partition, offset);
+        heapBytes += topicOffsets.heapBytes();
     }
 
-    private static <T> void remove(Map<String, Map<Integer, T>> all, String topic, int partition) {
-        var topicOffsets = all.get(topic);
-        if (topicOffsets == null) return;
-        topicOffsets.remove(partition);
-        if (topicOffsets.isEmpty()) all.remove(topic);
+    private void removePending(String topic, int partition) {
+        var topicOffsets = pending.get(topic);
+        if (topicOffsets == null || topicOffsets.remove(partition) == null) return;
+        heapBytes -= PENDING_BYTES;
+        if (topicOffsets.isEmpty()) pending.remove(topic);
     }
 }

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class ServerAssignedGroup<M extends GroupMember> implements Group
         permits ConsumerGroup, ShareGroup {
 
+    private static final int EMPTY_BYTES = 600;
+
     private final String id;
     private final GroupOffsets offsets;
     private final TreeMap<String, M> members = new TreeMap<>();
@@ -27,6 +29,7 @@ public abstract sealed class ServerAssignedGroup<M extends GroupMember> implemen
     private final Map<String, Integer> subscriberCounts = new TreeMap<>();
 
     private long metadataBytes;
+    private long targetCount;
     private Epoch epoch = new Epoch(0, 0);
     private Assignment assignment = new Assignment(0, 0);
     private GroupTask.@Nullable ComputeAssignment assignmentTask;
@@ -42,6 +45,16 @@ public abstract sealed class ServerAssignedGroup<M extends GroupMember> implemen
     @Override
     public String id() {
         return id;
+    }
+
+    @Override
+    public long ownHeapBytes() {
+        return EMPTY_BYTES;
+    }
+
+    @Override
+    public long memberHeapBytes() {
+        return members.size() * MEMBER_BYTES + metadataBytes + targetCount * PARTITION_BYTES;
     }
 
     @Override
@@ -106,6 +119,7 @@ public abstract sealed class ServerAssignedGroup<M extends GroupMember> implemen
     }
 
     void setTarget(String memberId, @Nullable PartitionSet target) {
+        targetCount += (target == null ? 0 : target.count()) - target(memberId).count();
         if (target == null) targets.remove(memberId);
         else targets.put(memberId, target);
     }

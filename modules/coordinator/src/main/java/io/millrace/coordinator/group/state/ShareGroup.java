@@ -33,6 +33,14 @@ public final class ShareGroup extends ServerAssignedGroup<ShareGroupMember> {
         return new ShareGroupUpdate(this, context);
     }
 
+    @Override
+    public long ownHeapBytes() {
+        long bytes = super.ownHeapBytes();
+        for (var topic : statePartitions.topics().values())
+            bytes += topic.partitions().size() * PARTITION_BYTES;
+        return bytes;
+    }
+
     public StatePartitions statePartitions() {
         return statePartitions;
     }

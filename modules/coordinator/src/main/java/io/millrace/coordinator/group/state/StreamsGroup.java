@@ -40,6 +40,10 @@ public final class StreamsGroup implements Group {
     /// Members wait for their first tasks in epoch 1, because epoch 0 means joining.
     private static final Assignment NO_ASSIGNMENT = new Assignment(1, 0);
 
+    private static final int EMPTY_BYTES = 600;
+    private static final long TOPOLOGY_NODE_BYTES = 500;
+    private static final long TASK_BYTES = 300;
+
     private final String id;
     private final GroupOffsets offsets;
     private final Map<String, StreamsGroupMember> members = new TreeMap<>();
@@ -68,6 +72,16 @@ public final class StreamsGroup implements Group {
     @Override
     public String id() {
         return id;
+    }
+
+    @Override
+    public long ownHeapBytes() {
+        return EMPTY_BYTES + (topology.subtopologies().size() + subtopologyByInput.size()) * TOPOLOGY_NODE_BYTES;
+    }
+
+    @Override
+    public long memberHeapBytes() {
+        return members.size() * MEMBER_BYTES + memberBytes + holders.size() * TASK_BYTES;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.coordinator.group.state;
 
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 
 /// Builds the keys of timers. Group and member ids may contain any character, so a key includes the length of the
 /// group id.
@@ -53,5 +54,10 @@ public final class TimerKeys {
     /// Deadline for the members of a classic group to send SyncGroup.
     public static String sync(String group) {
         return "sync " + group;
+    }
+
+    /// The next step in deleting the offsets of a deleted topic.
+    public static String topicDeletion(Uuid topicId) {
+        return "topic-deletion " + topicId;
     }
 }

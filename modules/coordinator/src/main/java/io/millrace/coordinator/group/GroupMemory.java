@@ -1,0 +1,148 @@
+package io.millrace.coordinator.group;
+
+import io.millrace.coordinator.group.state.ClassicGroup;
+import io.millrace.coordinator.group.state.CommittedOffset;
+import io.millrace.coordinator.group.state.ConsumerGroup;
+import io.millrace.coordinator.group.state.ConsumerGroupMember;
+import io.millrace.coordinator.group.state.Group;
+import io.millrace.coordinator.group.state.GroupCommand;
+import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
+import io.millrace.coordinator.group.state.GroupCommand.ConsumerGroupHeartbeat;
+import io.millrace.coordinator.group.state.GroupCommand.Join;
+import io.millrace.coordinator.group.state.GroupCommand.MemberRef;
+import io.millrace.coordinator.group.state.GroupRecord;
+import io.millrace.coordinator.group.state.GroupResponse;
+import io.millrace.coordinator.group.state.GroupResponse.Refused;
+import io.millrace.coordinator.group.state.ShareGroup;
+import io.millrace.coordinator.group.state.ShareGroupCommand.ShareGroupHeartbeat;
+import io.millrace.coordinator.group.state.StreamsGroup;
+import io.millrace.coordinator.group.state.StreamsGroupCommand.StreamsHeartbeat;
+import io.millrace.model.metrics.ClientState;
+import io.millrace.model.statemachine.Decision;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// Counts the heap that the groups of one shard take, and refuses newcomers at the limit. Nothing is evicted, and
+/// replay is never refused.
+///
+/// Groups with their offsets have one budget, and members another, so that abandoned groups cannot lock out the
+/// members of others. A large group is on one shard, so members may borrow what the groups do not use.
+public final class GroupMemory {
+
+    /// The entry of a group in a map, with an empty id and no offsets.
+    private static final int ENTRY_BYTES = 240;
+
+    /// Existing groups may exceed the budget by this part, for new partitions and topics.
+    private static final int RESERVE_DIVISOR = 8;
+
+    /// Existing metadata of an offset may always grow to this length.
+    private static final int SHORT_METADATA_CHARS = 64;
+
+    private static final Refused NO_GROUPS = new Refused(
+            Errors.POLICY_VIOLATION,
+            "the coordinator has no memory for more groups or offsets; delete unused groups, or give the nodes a larger heap");
+    private static final Refused NO_MEMBERS = new Refused(
+            Errors.POLICY_VIOLATION,
+            "the coordinator has no memory for more members; close unused consumers, or give the nodes a larger heap");
+
+    private final long maxGroupBytes;
+    private final long maxMemberBytes;
+
+    // Written on the loop of the shard, and read by the threads that collect metrics.
+    private volatile long groupBytes;
+    private volatile long memberBytes;
+
+    GroupMemory(long heapBytes) {
+        maxGroupBytes = ClientState.GROUPS.budgetBytes(heapBytes);
+        maxMemberBytes = ClientState.GROUP_MEMBERS.budgetBytes(heapBytes);
+    }
+
+    /// The refusal of a command that needs more memory than there is; else null.
+    @Nullable
+    Decision<GroupCommand, GroupRecord, GroupResponse> refusal(GroupCommand command, Map<String, Group> groups) {
+        if (groupsPercent() < 100 && membersPercent() < 100) return null;
+        return switch (command) {
+            case CommitOffsets commit
+            when !mayCommit(groups.get(commit.group()), commit) -> Decision.reply(commit.token(), NO_GROUPS);
+            case Join join -> joinRefusal(join.token(), groups.get(join.group()), join.memberRef());
+            case ConsumerGroupHeartbeat join
+            when join.epoch() == ConsumerGroupMember.JOIN_GROUP_EPOCH ->
+                joinRefusal(join.token(), groups.get(join.group()), join.memberRef());
+            case ShareGroupHeartbeat join
+            when join.epoch() == ConsumerGroupMember.JOIN_GROUP_EPOCH ->
+                joinRefusal(join.token(), groups.get(join.group()), new MemberRef(join.memberId(), null));
+            case StreamsHeartbeat join
+            when join.isJoining() -> joinRefusal(join.token(), groups.get(join.group()), join.memberRef());
+            default -> null;
+        };
+    }
+
+    /// Runs `change`, which may create, change or delete the group `id`, and counts the difference.
+    void track(Map<String, Group> groups, String id, Runnable change) {
+        var before = groups.get(id);
+        long otherGroupBytes = groupBytes - bytesWithoutMembers(before);
+        long otherMemberBytes = memberBytes - (before == null ? 0 : before.memberHeapBytes());
+        change.run();
+        var after = groups.get(id);
+        groupBytes = otherGroupBytes + bytesWithoutMembers(after);
+        memberBytes = otherMemberBytes + (after == null ? 0 : after.memberHeapBytes());
+    }
+
+    /// From 100 on, new groups are refused. Any thread.
+    public long groupsPercent() {
+        return (groupBytes + Math.max(0, memberBytes - maxMemberBytes)) * 100 / maxGroupBytes;
+    }
+
+    /// From 100 on, new members are refused. Any thread.
+    public long membersPercent() {
+        return memberBytes * 100 / (maxMemberBytes + Math.max(0, maxGroupBytes - groupBytes));
+    }
+
+    private static long bytesWithoutMembers(@Nullable Group group) {
+        if (group == null) return 0;
+        return ENTRY_BYTES
+                + (long) Character.BYTES * group.id().length()
+                + group.ownHeapBytes()
+                + group.offsets().heapBytes();
+    }
+
+    private boolean mayCommit(@Nullable Group group, CommitOffsets commit) {
+        if (group == null) return groupsPercent() < 100;
+        if (groupBytes < maxGroupBytes + maxGroupBytes / RESERVE_DIVISOR) return true;
+        for (var offset : commit.offsets()) {
+            var current = group.offsets().committed(offset.topic(), offset.partition());
+            int chars = offset.metadata() == null ? 0 : offset.metadata().length();
+            if (current == null || chars > maxMetadataChars(current)) return false;
+        }
+        return true;
+    }
+
+    private static int maxMetadataChars(CommittedOffset current) {
+        return current.metadata().isEmpty()
+                ? 0
+                : Math.max(SHORT_METADATA_CHARS, current.metadata().length());
+    }
+
+    private @Nullable Decision<GroupCommand, GroupRecord, GroupResponse> joinRefusal(
+            long token, @Nullable Group group, MemberRef member) {
+        if (membersPercent() >= 100 && !isKnown(group, member)) return Decision.reply(token, NO_MEMBERS);
+        return group == null ? Decision.reply(token, NO_GROUPS) : null;
+    }
+
+    private static boolean isKnown(@Nullable Group group, MemberRef member) {
+        var id = member.memberId();
+        var instance = member.instanceId();
+        return switch (group) {
+            case ClassicGroup classic ->
+                classic.member(id) != null
+                        || classic.pendingMemberIds().contains(id)
+                        || (instance != null && classic.staticMemberId(instance) != null);
+            case ConsumerGroup consumers ->
+                consumers.member(id) != null || (instance != null && consumers.staticMemberId(instance) != null);
+            case ShareGroup shares -> shares.member(id) != null;
+            case StreamsGroup streams -> streams.find(member) != null;
+            case null -> false;
+        };
+    }
+}
