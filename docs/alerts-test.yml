@@ -134,6 +134,33 @@ tests:
       - {eval_time: 35m, expr: &alert 'count(ALERTS{alertname="MillraceGroupStands",alertstate="firing"})'}
       - {eval_time: 42m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceClientStateNearLimit
+    interval: 1m
+    input_series:
+      - series: 'millrace_client_state_used_percent{job="millrace",instance="n1",kind="groups"}'
+        values: '80x9 81x9'
+    promql_expr_test:
+      - {eval_time: 14m, expr: &alert 'count(ALERTS{alertname="MillraceClientStateNearLimit",alertstate="firing"})'}
+      - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceProducersRefused
+    interval: 1m
+    input_series:
+      - series: 'millrace_producers_refused_total{job="millrace",instance="n1"}'
+        values: '0x9 5x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceProducersRefused",alertstate="firing"})'}
+      - {eval_time: 11m, expr: *alert, exp_samples: [{value: 1}]}
+
+  - name: MillraceActiveProducersEvicted
+    interval: 1m
+    input_series:
+      - series: 'millrace_producers_evicted_total{job="millrace",instance="n1",state="active"}'
+        values: '0x9 5x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceActiveProducersEvicted",alertstate="firing"})'}
+      - {eval_time: 11m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceLoopBusy
     interval: 1m
     input_series:

@@ -119,6 +119,28 @@ groups:
           summary: "the lag of group {{ $labels.group }} on {{ $labels.topic }} has grown for half an hour"
           action: "Add members, or find out what slows them down."
 
+      - alert: MillraceClientStateNearLimit
+        expr: millrace_client_state_used_percent{job="millrace",kind!="producers"} > 80
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value }} % of its budget for {{ $labels.kind }}"
+          action: "Find the client that creates them, or give the nodes a larger heap; see docs/client-state.md."
+
+      - alert: MillraceProducersRefused
+        expr: increase(millrace_producers_refused_total{job="millrace"}[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no memory for new producers, which have to wait"
+          action: "Make applications reuse their producers, or give the nodes a larger heap."
+
+      - alert: MillraceActiveProducersEvicted
+        expr: increase(millrace_producers_evicted_total{job="millrace",state="active"}[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} forgets active producers, and may store their retries twice"
+          action: "Give this node a larger heap, at least that of the other nodes."
+
       - alert: MillraceLoopBusy
         expr: millrace_loop_utilisation_percent > 90
         for: 10m
