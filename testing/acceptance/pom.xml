@@ -13,6 +13,8 @@
   <description>Tests of real Kafka clients against a real broker process.</description>
 
   <properties>
+    <!-- There is no jar. -->
+    <maven.install.skip>true</maven.install.skip>
     <!-- The broker under test: millrace, or kafka to check the scenarios themselves against Apache Kafka. -->
     <acceptance.peer>millrace</acceptance.peer>
     <!-- Directory with the jars of Apache Kafka's broker, needed only for the peer kafka. -->

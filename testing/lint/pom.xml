@@ -12,6 +12,8 @@
   <artifactId>lint</artifactId>
   <description>Checks the sources of all modules with Error Prone, NullAway and the formatter.</description>
   <properties>
+    <!-- There is no jar. -->
+    <maven.install.skip>true</maven.install.skip>
     <argLine>
       -XX:+UseSerialGC -Xms3g -Xmx3g -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages
       --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// The first commands of the README in a clone of the repository.
+/// The first commands of the README, and the page about tests, in a clone of the repository.
 @Tag("nightly")
 @Isolated
 class GitCloneScenario {
@@ -18,5 +18,10 @@ class GitCloneScenario {
         assertTrue(Files.exists(Path.of("../.git")), "this checkout is no git repository");
         InstallationScript.assertPossible();
         InstallationScript.run("sh/git-clone", Path.of(".."));
+    }
+
+    @Test
+    void anApplicationIsTestedAsTheManualSays() throws Exception {
+        InstallationScript.run("python/testing_page.py", Path.of(".."));
     }
 }

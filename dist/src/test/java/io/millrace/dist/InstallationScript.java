@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Runs the scripts in `src/test` that install the product as people do. Each has a network, and most of them a root
-/// directory, of its own, which only root can create.
+/// Runs the scripts in `src/test` that install the product as people do. Most have a network and a root
+/// directory of their own, which only root can create.
 final class InstallationScript {
 
     private static final String PYTHON = "/usr/bin/python3";
