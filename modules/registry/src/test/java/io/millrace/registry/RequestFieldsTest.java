@@ -9,37 +9,55 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each field and parameter of a request has its effect, or is refused.
+/// Known fields and parameters of a request have their effect, and others are ignored.
 class RequestFieldsTest {
 
     private final RegistryClient client = new RegistryClient();
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            400   | PUT    | /config                         | {'compatability':'NONE'}
+            PUT  | /config                    | {'compatibility':'NONE','owner':'shop'}
+            PUT  | /config                    | {'compatibilityPolicy':'LOGICAL'}
+            PUT  | /config                    | {'defaultRuleSet':{'rules':[{}]}}
+            PUT  | /mode                      | {'mode':'READONLY','force':true}
+            POST | /subjects/a/versions       | {'schema':'','compatibility':'NONE','name':'a'}
+            POST | /subjects/a/versions       | {'metadata':{'owner':'shop'}}
+            POST | /subjects/a/versions       | {'ruleSet':{'domainRules':[{'name':'r','owner':'shop'}]}}
+            POST | /subjects/b/versions       | {'schema':'[]','references':[{'name':'a','subject':'a','version':1,'id':1}]}
+            GET  | /subjects?prefix=a         | ``
+            GET  | /subjects?limit=9999999999 | ``
+            GET  | /subjects?key=1            | ``
+            GET  | /schemas/ids/1?format=yaml | ``
+            """)
+    void whatIsUnknownIsIgnored(String method, String target, String body) {
+        client.register("a", "\"int\"");
+        assertEquals(0, send(method, target, body));
+    }
+
+    @Test
+    void settingsThatOnlyClientsUseAreKept() {
+        assertEquals(0, send("PUT", "/config/a", "{'validateRules':true,'aliasForDeks':'b'}"));
+        String config = client.get("/config/a");
+        assertTrue(config.contains("\"validateRules\":true") && config.contains("\"aliasForDeks\":\"b\""), config);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             42203 | PUT    | /config                         | {'compatibilityPolicy':'BOGUS'}
-            400   | PUT    | /config                         | {'validateRules':true}
-            400   | PUT    | /config                         | {'aliasForDeks':'b'}
-            400   | PUT    | /config                         | {'defaultRuleSet':{'rules':[{}]}}
-            400   | PUT    | /mode                           | {'mode':'IMPORT','force':true}
             42204 | PUT    | /mode                           | {'mode':'FORWARD'}
-            400   | POST   | /subjects/a/versions            | {'schema':'','compatibility':'NONE'}
             400   | POST   | /subjects/a/versions            | {'metadata':{'tags':{'A.b':'PII'}}}
             400   | POST   | /subjects/a/versions            | {'ruleSet':{'domainRules':[{'name':'r','mode':'X'}]}}
             400   | POST   | /subjects/a/versions            | {'ruleSet':{'domainRules':[{'name':'r'},{'name':'r'}]}}
             400   | POST   | /subjects/a/versions            | {'schemaTagsToAdd':[{'tags':['PII']}]}
+            400   | DELETE | /subjects/a?dryRun              | ``
             400   | DELETE | /subjects/a?permanent=yes       | ``
             400   | DELETE | /subjects/a?dryRun=true         | ``
-            400   | GET    | /subjects?prefix=a              | ``
-            400   | GET    | /subjects?limit=many            | ``
-            400   | GET    | /schemas/ids/1?format=yaml      | ``
-            400   | GET    | /subjects/a/metadata?key=owner  | ``
             0     | GET    | /schemas/ids/1?format=&x=false  | ``
             0     | GET    | /schemas/ids/1?format=ignore_extensions | ``
             0     | POST   | /subjects/a/versions            | {'schema':'','newerFlag':false}
             0     | POST   | /subjects/a/versions?normalize=False | {'schema':'','subject':'a','ts':1,'newer':null}
             """)
-    void whatWouldBeIgnoredIsRefused(int code, String method, String target, String body) {
+    void aKnownFieldWithAnInvalidValueIsRefused(int code, String method, String target, String body) {
         client.register("a", "\"int\"");
         assertEquals(code, send(method, target, body));
         assertEquals(1, client.topic.size());

@@ -1,5 +1,6 @@
 package io.millrace.registry.avro;
 
+import java.math.BigInteger;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.json.JsonValue;
@@ -30,7 +31,7 @@ import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes the JSON that [AvroDecoder] writes. Fields that are missing get their default values.
+/// Encodes the JSON that [AvroDecoder] writes, and Avro's own JSON. Missing fields get their default values.
 ///
 /// A value in a union gets the first type that holds it without loss. If several records or enums do, it must
 /// name one, as in Avro's own JSON: `{"shop.Order": {...}}`.
@@ -38,7 +39,9 @@ final class AvroEncoder {
 
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 
-    private static final Pattern NUMBER_TEXT = Pattern.compile("[-+. ]*\\d[-+.,eE \\d]*");
+    /// Shorter texts are the bytes of everyday amounts in Avro's own JSON: "2" is 0.50.
+    private static final Pattern NUMBER_TEXT = Pattern.compile("(?=.{3})[-+]?[\\d.,]*\\d([eE][-+]?\\d+)?");
+
     private static final Pattern UUID_TEXT = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final FieldPath path;
@@ -100,17 +103,17 @@ final class AvroEncoder {
     private @Nullable Object convertForUnion(Schema union, JsonValue value) {
         var types = union.getTypes();
         var best = UnionBranches.best(union, value);
-        if (best.size() > 1) {
-            var names = best.stream().map(Schema::getFullName).toList();
-            throw path.malformed("can be %s: name the type, as in {\"%s\": ...}"
-                    .formatted(String.join(" or ", names), names.getLast()));
-        }
-        if (!best.isEmpty()) return convert(best.getFirst(), value);
+        if (best.size() == 1) return convert(best.getFirst(), value);
         if (value instanceof JsonObject(var members) && members.size() == 1) {
             for (var type : types) {
                 var named = members.get(type.getFullName());
                 if (named != null) return convert(type, named);
             }
+        }
+        if (best.size() > 1) {
+            var names = best.stream().map(Schema::getFullName).toList();
+            throw path.malformed("can be %s: name the type, as in {\"%s\": ...}"
+                    .formatted(String.join(" or ", names), names.getLast()));
         }
         for (var type : types) if (fits(type, value)) return convert(type, value); // names what is wrong in it
         // With one type, the message can name the field in it that is wrong.
@@ -124,7 +127,7 @@ final class AvroEncoder {
 
     /// Whether the value has this type, without a look at what is in its members and items.
     static boolean fits(Schema schema, JsonValue value) {
-        if (!fitsLogicalType(schema, value)) return false;
+        if (value instanceof JsonString(var text) && isTextForPeople(schema, text)) return false;
         return switch (schema.getType()) {
             case NULL -> value instanceof JsonNull;
             case BOOLEAN -> value instanceof JsonBoolean;
@@ -149,12 +152,22 @@ final class AvroEncoder {
     }
 
     /// Text for people, such as "9.90", must not be taken for the bytes of a number.
-    private static boolean fitsLogicalType(Schema schema, JsonValue value) {
+    private static boolean isTextForPeople(Schema schema, String text) {
+        var type = schema.getLogicalType();
+        if (type == null || text.chars().anyMatch(Character::isISOControl)) return false;
+        if (!(type instanceof LogicalTypes.Decimal decimal))
+            return type.getName().equals("big-decimal") || type.getName().equals("duration");
+        return text.isEmpty()
+                || text.length() > decimal.getPrecision()
+                || NUMBER_TEXT.matcher(text).matches()
+                || new BigDecimal(new BigInteger(text.getBytes(ISO_8859_1))).precision() > decimal.getPrecision();
+    }
+
+    /// Whether a value that [#fits] is also what the logical type describes. A union prefers such a type.
+    static boolean fitsLogicalType(Schema schema, JsonValue value) {
         if (schema.getLogicalType() == null) return true;
         return switch (schema.getLogicalType().getName()) {
             case "decimal" -> value instanceof JsonNumber;
-            case "big-decimal", "duration" ->
-                value instanceof JsonString(var text) && text.chars().anyMatch(Character::isISOControl);
             case "uuid" ->
                 schema.getType() == Schema.Type.FIXED
                         || (value instanceof JsonString(var text)

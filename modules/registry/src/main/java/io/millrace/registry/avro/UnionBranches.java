@@ -17,7 +17,7 @@ final class UnionBranches {
 
     private static final Set<Schema.Type> NAMED = Set.of(Schema.Type.ENUM, Schema.Type.FIXED);
 
-    /// From the worst to the best. A loose fit needs rounding or a default value, which decoded JSON never does.
+    /// From the worst to the best. A loose fit needs rounding or a default value, or disregards a logical type.
     private enum Fit {
         NONE,
         LOOSE,
@@ -76,6 +76,7 @@ final class UnionBranches {
     private static Fit fit(Schema schema, JsonValue value, Place place) {
         if (schema.isUnion()) return fitOfUnion(schema, value, place);
         if (!AvroEncoder.fits(schema, value)) return Fit.NONE;
+        if (!AvroEncoder.fitsLogicalType(schema, value)) return Fit.LOOSE;
         return switch (value) {
             case JsonNumber(var number) -> isRounded(schema, number) ? Fit.LOOSE : Fit.EXACT;
             case JsonArray(var items) -> fitOfItems(schema.getElementType(), items, place);

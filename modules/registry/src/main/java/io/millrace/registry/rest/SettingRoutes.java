@@ -9,7 +9,6 @@ import io.millrace.registry.state.RegistryConfig;
 import io.millrace.registry.state.RegistryError;
 import io.millrace.registry.state.RegistryMode;
 import io.millrace.registry.state.RegistryRules;
-import io.millrace.registry.state.RequestFields;
 import io.millrace.registry.state.SubjectName;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -42,7 +41,6 @@ final class SettingRoutes {
 
     /// Empty if it is missing.
     private static String modeName(JsonObject body) {
-        RequestFields.requireOnly(body, List.of("mode", "subject"));
         String name = body.string("mode");
         return name == null ? "" : name;
     }

@@ -102,7 +102,7 @@ final class SubjectRoutes {
         var values = call.values("value");
         for (var schema : state.versions(subject).values().reversed()) {
             boolean hasAll = !schema.isDeleted() || call.flag("deleted");
-            for (int i = 0; i < keys.size(); i++) {
+            for (int i = 0; i < Math.min(keys.size(), values.size()); i++) {
                 hasAll &= values.get(i).equals(schema.content().property(keys.get(i)));
             }
             if (hasAll && schema.content().metadata() != null) return reply(schema, call);

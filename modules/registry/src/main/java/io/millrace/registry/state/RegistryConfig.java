@@ -41,25 +41,13 @@ public record RegistryConfig(JsonObject fields) {
             .put(LEVEL, CompatibilityLevel.BACKWARD.name())
             .build());
 
-    /// The settings in a request.
+    /// The settings in a request; other members are left out.
     ///
-    /// @throws IllegalArgumentException if a setting is unknown, has the wrong type, or would have no effect
+    /// @throws IllegalArgumentException if a setting has the wrong type
     public static RegistryConfig ofRequest(JsonObject request) {
-        RequestFields.requireOnly(
-                request,
-                Stream.of(List.of(LEVEL_IN_REQUESTS, "subject"), TEXTS, FLAGS, OBJECTS)
-                        .flatMap(List::stream)
-                        .toList());
         for (var kind : List.of("default", "override")) {
             RequestFields.checkMetadata(request.object(kind + "Metadata"));
             RequestFields.checkRuleSet(request.object(kind + "RuleSet"));
-        }
-        if (Boolean.TRUE.equals(request.flag("validateRules"))) {
-            throw new IllegalArgumentException("\"validateRules\" is not supported: only clients evaluate rules");
-        }
-        String alias = request.string("aliasForDeks");
-        if (alias != null && !alias.isEmpty()) {
-            throw new IllegalArgumentException("\"aliasForDeks\" is not supported: the registry stores no keys");
         }
         return of(request);
     }
@@ -94,10 +82,10 @@ public record RegistryConfig(JsonObject fields) {
         return level == null || CompatibilityLevel.named(level) != null;
     }
 
-    /// Whether the compatibility policy is one that exists, or is not set. Another stored one counts as `STRICT`.
+    /// Whether the compatibility policy is one that exists, or is not set. All but `LENIENT` count as `STRICT`.
     public boolean hasValidPolicy() {
         String policy = fields.string(POLICY);
-        return policy == null || policy.isEmpty() || policy.equals("STRICT") || isLenient();
+        return policy == null || List.of("", "STRICT", "LENIENT", "LOGICAL").contains(policy);
     }
 
     boolean isLenient() {

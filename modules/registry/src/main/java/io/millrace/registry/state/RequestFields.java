@@ -9,28 +9,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the fields in the body of a request, so that none is ignored. Stored records are not checked.
+/// Checks the values of known fields in the body of a request: clients could not apply a malformed tag or rule.
+/// Unknown fields and stored records are not checked.
 ///
 /// Each method throws an [IllegalArgumentException] that names the field.
-public final class RequestFields {
+final class RequestFields {
 
     private static final List<String> RULE_TEXTS =
             List.of("name", "doc", "kind", "mode", "type", "expr", "onSuccess", "onFailure", "enableAt");
 
     private RequestFields() {}
-
-    /// Other fields may be `null`, `false` or empty: clients write those that they do not use.
-    public static void requireOnly(JsonObject object, List<String> known) {
-        object.members().forEach((name, value) -> {
-            boolean isUnused = Attributes.isEmpty(value)
-                    || value.equals(new JsonString(""))
-                    || value.equals(new JsonBoolean(false));
-            if (!known.contains(name) && !isUnused) {
-                throw new IllegalArgumentException(
-                        "there is no field \"" + name + "\" here, only " + String.join(", ", known));
-            }
-        });
-    }
 
     /// The field may be missing or empty, and have upper or lower case.
     static void requireOneOf(JsonObject object, String name, String... allowed) {
@@ -52,7 +40,6 @@ public final class RequestFields {
 
     static void checkMetadata(@Nullable JsonObject metadata) {
         if (metadata == null) return;
-        requireOnly(metadata, List.of("tags", "properties", "sensitive"));
         texts(metadata, "sensitive");
         metadata.object("properties");
         var tags = metadata.object("tags");
@@ -61,10 +48,6 @@ public final class RequestFields {
 
     static void checkRuleSet(@Nullable JsonObject ruleSet) {
         if (ruleSet == null) return;
-        requireOnly(
-                ruleSet,
-                Stream.concat(Attributes.RULE_LISTS.stream(), Stream.of("enableAt"))
-                        .toList());
         for (var list : Attributes.RULE_LISTS) {
             var names = new HashSet<String>();
             for (var rule : ruleSet.objects(list)) {
@@ -77,10 +60,6 @@ public final class RequestFields {
     }
 
     private static void checkRule(JsonObject rule) {
-        requireOnly(
-                rule,
-                Stream.concat(RULE_TEXTS.stream(), Stream.of("tags", "params", "disabled"))
-                        .toList());
         RULE_TEXTS.forEach(rule::string);
         requireOneOf(rule, "kind", "TRANSFORM", "CONDITION");
         requireOneOf(rule, "mode", "UPGRADE", "DOWNGRADE", "UPDOWN", "WRITE", "READ", "WRITEREAD");

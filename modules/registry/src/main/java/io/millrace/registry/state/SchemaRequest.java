@@ -34,7 +34,7 @@ public record SchemaRequest(SchemaContent content, int version, int id, TagChang
             "maxId",
             "md5");
 
-    /// @throws IllegalArgumentException if a member is unknown or has the wrong type
+    /// @throws IllegalArgumentException if a member has the wrong type, or the request is itself a schema
     public static SchemaRequest parse(JsonObject request) {
         if (request.get("schema") == null
                 && !MEMBERS.containsAll(request.members().keySet())) {
@@ -42,12 +42,8 @@ public record SchemaRequest(SchemaContent content, int version, int id, TagChang
                     + "{\"schema\": \"{\\\"type\\\": ...}\"}. "
                     + "For a file: millrace schema register SUBJECT FILE, or millrace schema check SUBJECT FILE");
         }
-        RequestFields.requireOnly(request, MEMBERS);
         RequestFields.checkMetadata(request.object("metadata"));
         RequestFields.checkRuleSet(request.object("ruleSet"));
-        for (var reference : request.objects("references")) {
-            RequestFields.requireOnly(reference, List.of("name", "subject", "version"));
-        }
         String text = request.string("schema");
         String type = request.string("schemaType");
         Integer version = request.integer("version");

@@ -25,7 +25,6 @@ public record TagChanges(
     private static Map<SchemaEntity, List<String>> parse(JsonObject request, String member) {
         var tags = new LinkedHashMap<SchemaEntity, List<String>>();
         for (var entry : request.objects(member)) {
-            RequestFields.requireOnly(entry, List.of("schemaEntity", "tags"));
             var names = RequestFields.texts(entry, "tags");
             if (names.contains("")) throw new IllegalArgumentException("a tag is empty");
             tags.computeIfAbsent(parseEntity(entry.object("schemaEntity")), _ -> new ArrayList<>())
@@ -36,7 +35,6 @@ public record TagChanges(
 
     private static SchemaEntity parseEntity(@Nullable JsonObject entity) {
         if (entity == null) throw new IllegalArgumentException("\"schemaEntity\" is missing");
-        RequestFields.requireOnly(entity, List.of("entityPath", "entityType"));
         RequestFields.requireOneOf(entity, "entityType", "sr_record", "sr_field");
         boolean isField = RecordCodec.required(entity, "entityType").equalsIgnoreCase("sr_field");
         return new SchemaEntity(

@@ -249,8 +249,8 @@ class AvroSchemaTest {
     {"type":"bytes","logicalType":"decimal","precision":6,"scale":2} | "9.90" | without quotes
     {"type":"fixed","name":"F","size":4,"logicalType":"decimal","precision":6} | "1234" | without quotes
     {"type":"bytes","logicalType":"big-decimal"} | "9.90" | big-decimal
-    {"type":"string","logicalType":"uuid"} | "no" | uuid
-    {"type":"int","logicalType":"time-millis"} | 86400000 | time-millis
+    ["null",{"type":"bytes","logicalType":"decimal","precision":20,"scale":2}] | "9.90" | without quotes
+    ["null",{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}] | "9 EUR" | without quotes
     "float" | 1e60 | float
     [{"type":"enum","name":"A","symbols":["X"]},{"type":"enum","name":"B","symbols":["X"]}] | "X" | A or B
     """)
@@ -282,5 +282,18 @@ class AvroSchemaTest {
         assertInstanceOf(Mismatch.class, parse(union).encode(JsonValues.parse("{\"a\":1}")));
         assertEquals("020002", HexFormat.of().formatHex(encode(union, "{\"B\":{\"a\":1}}")));
         assertEquals("020200", HexFormat.of().formatHex(encode(union, "{\"a\":\"\"}")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    ["null",{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}] | {"bytes":"\\u0003Þ"} | 020403de
+    ["null",{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}] | {"bytes":"2"} | 020232
+    [{"type":"bytes","logicalType":"decimal","precision":6,"scale":2},"string"] | "A" | 020241
+    {"type":"fixed","name":"F","size":2,"logicalType":"decimal","precision":4} | "ÿþ" | fffe
+    {"type":"string","logicalType":"uuid"} | "no" | 046e6f
+    {"type":"int","logicalType":"time-millis"} | -1 | 01
+    """)
+    void avrosOwnJsonIsRead(String schema, String json, String hex) {
+        assertEquals(hex, HexFormat.of().formatHex(encode(schema, json)));
     }
 }
