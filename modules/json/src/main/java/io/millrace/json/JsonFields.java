@@ -118,6 +118,14 @@ public final class JsonFields<E extends Exception> {
         };
     }
 
+    /// As [#flag], but also in quotes, in upper or lower case.
+    public boolean flagOrItsText() throws E {
+        var text = scalar();
+        if (text.equalsIgnoreCase("true")) return true;
+        if (text.equalsIgnoreCase("false")) return false;
+        return flag();
+    }
+
     /// A whole number that is not negative.
     public long number(long max) throws E {
         return number(0, max);

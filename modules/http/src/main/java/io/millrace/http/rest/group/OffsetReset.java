@@ -99,7 +99,7 @@ public final class OffsetReset {
                 case "topic" -> topic = json.text();
                 case "to" -> to = json.scalar();
                 case "partition" -> partition = (int) json.number(Integer.MAX_VALUE);
-                case "dry_run" -> isPreview = Boolean.parseBoolean(json.scalar());
+                case "dry_run" -> isPreview = json.flagOrItsText();
                 default -> throw json.unknownField();
             }
         }

@@ -1,5 +1,7 @@
 package io.millrace.http.rest.route;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import java.util.regex.Pattern;
 import com.sun.net.httpserver.Headers;
 import io.millrace.client.KafkaSession;
 import java.nio.ByteBuffer;
@@ -26,6 +28,8 @@ public record RestRequest(
         Headers headers,
         ByteBuffer body,
         Supplier<CompletableFuture<?>> watchClient) {
+
+    private static final Pattern DRY_RUN = Pattern.compile("\"dry_run\"\\s*+:\\s*+(?!false|null)");
 
     /// A request whose client never goes away.
     public RestRequest(
@@ -69,6 +73,13 @@ public record RestRequest(
                 throw Problem.invalid(
                         "there is no parameter '%s' here".formatted(name),
                         "the parameters are " + String.join(", ", new TreeSet<>(names)));
+    }
+
+    /// For routes that do not read the body, and so would make the change that the client only wants to see.
+    void refuseDryRunInBody() throws Problem {
+        if (DRY_RUN.matcher(new String(body.array(), ISO_8859_1)).find())
+            throw Problem.invalid(
+                    "dry_run in the body has no effect here", "where a deletion has a dry run, it is ?dry_run=true");
     }
 
     /// A number after the `?`.

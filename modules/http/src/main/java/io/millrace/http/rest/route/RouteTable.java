@@ -34,6 +34,7 @@ public final class RouteTable {
         /// See [Route#handle].
         public RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
             request.requireKnown(parameters);
+            if (method.equals("DELETE")) request.refuseDryRunInBody();
             return route.handle(request);
         }
     }

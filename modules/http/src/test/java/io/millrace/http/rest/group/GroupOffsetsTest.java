@@ -1,5 +1,11 @@
 package io.millrace.http.rest.group;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.millrace.http.rest.route.Problem;
+import io.millrace.http.rest.route.RouteTable;
+import java.util.Set;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -94,5 +100,28 @@ final class GroupOffsetsTest {
         topic.withOpenTransaction(0, 50);
         assertEquals(50, resetTo("latest"));
         assertEquals(50, resetTo("+40"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "0", "\"yes\"", "\"\"", "null"})
+    void aDryRunThatCannotBeReadIsRefused(String flag) {
+        var problem = assertThrows(Problem.class, () -> resetWithDryRun(flag));
+        assertEquals(400, problem.status());
+    }
+
+    @Test
+    void aDryRunMayBeInQuotes() throws Exception {
+        assertTrue(resetWithDryRun("\"True\"").at("/dry_run").asBoolean());
+    }
+
+    @Test
+    void aDeletionDoesNotOverlookADryRunInItsBody() {
+        var entry = new RouteTable.Entry("DELETE", "offsets", Set.of(), _ -> fail("deleted"));
+        var problem = assertThrows(Problem.class, () -> call(entry::handle, "{\"dry_run\": true}"));
+        assertEquals(400, problem.status());
+    }
+
+    private JsonNode resetWithDryRun(String flag) throws Exception {
+        return call(OffsetReset::handle, "{\"topic\": \"orders\", \"to\": \"earliest\", \"dry_run\": " + flag + "}");
     }
 }
