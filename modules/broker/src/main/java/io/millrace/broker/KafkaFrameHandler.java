@@ -75,7 +75,7 @@ public final class KafkaFrameHandler implements FrameHandler {
 
     @Override
     public Promise<OutboundFrame> onFrame(Connection connection, Frame frame) {
-        return handle(connection, frame, accessDecisions(connection));
+        return handle(connection, frame, accessDecisions(connection), memory);
     }
 
     /// What limits the client; null if it may do everything. Before the cluster can have ACLs, their rules would
@@ -100,7 +100,7 @@ public final class KafkaFrameHandler implements FrameHandler {
 
             @Override
             public Promise<OutboundFrame> onFrame(Connection connection, Frame frame) {
-                return handle(connection, frame, null);
+                return handle(connection, frame, null, memory.ofNodes());
             }
 
             @Override
@@ -111,7 +111,7 @@ public final class KafkaFrameHandler implements FrameHandler {
     }
 
     /// @param decisions what the sender may do; null if it may do everything
-    private Promise<OutboundFrame> handle(Connection connection, Frame frame, @Nullable AccessDecisions decisions) {
+    private Promise<OutboundFrame> handle(Connection connection, Frame frame, @Nullable AccessDecisions decisions, RequestMemory budget) {
         RequestContext context = null;
         try {
             long startNs = clock.monotonicNs();
@@ -122,11 +122,11 @@ public final class KafkaFrameHandler implements FrameHandler {
             if (row == null) return Promise.completed(unsupportedApi(request));
             if (!row.supports(request.version())) return Promise.completed(unsupportedVersion(request));
             context = new RequestContext(
-                    request, connection, shards.ofLoop(connection.loop()), frame, metricsOf(request.api()), memory);
+                    request, connection, shards.ofLoop(connection.loop()), frame, metricsOf(request.api()), budget);
             if (request.api() == ApiKeys.API_VERSIONS
                     && !context.connectionState().awaitsLogin()) connection.setClient(clientOf(context));
             throttle.onReceived(context, request.api(), requestBytes);
-            var message = parseBody(request, context);
+            var message = parseBody(request, context, budget);
             var recorded = table.clients().onRequest(context, message, requestBytes, startNs);
             // the names of everything: the check of rights removes what it refuses
             var auditedNames = auditLog.covers(request.api()) ? AuditLog.namesIn(message) : List.<String>of();
@@ -172,18 +172,18 @@ public final class KafkaFrameHandler implements FrameHandler {
     ///
     /// @param shard the shard of the calling loop
     public BrokerClient localClient(Shard shard) {
-        return new InProcessBrokerClient(table, shard, this::metricsOf, memory);
+        return new InProcessBrokerClient(table, shard, this::metricsOf, memory.ofNodes());
     }
 
     /// Parses the request body and reserves the memory that it takes.
     ///
     /// @throws RequestTooLargeException if the request is too large or the memory is not available
-    private ApiMessage parseBody(Request request, RequestContext context) {
-        var parsed = request.parse(memory.maxParsedBytes(), clock::monotonicNs);
+    private ApiMessage parseBody(Request request, RequestContext context, RequestMemory budget) {
+        var parsed = request.parse(budget.maxParsedBytes(), clock::monotonicNs);
         if (context.reserveMemory(parsed.heapBytes())) return parsed.message();
         throw new RequestTooLargeException(
                 "a request of API %s takes %d bytes of memory; the limit for all requests together is %d"
-                        .formatted(request.api().name, parsed.heapBytes(), memory.maxBytes()));
+                        .formatted(request.api().name, parsed.heapBytes(), budget.maxBytes()));
     }
 
     private Promise<OutboundFrame> toFrame(

@@ -265,4 +265,17 @@ class KafkaFrameHandlerTest {
                 deleted.topics().iterator().next().partitions().iterator().next();
         assertEquals(Errors.INVALID_TOPIC_EXCEPTION.code(), partition.errorCode());
     }
+
+    @Test
+    void aNodeIsServedWhileClientsHaveAllTheirMemory() {
+        fixture.createOrders(1);
+        assertTrue(fixture.memory.tryReserve(fixture.memory.maxBytes()));
+        assertThrows(RequestTooLargeException.class, () -> send(TestFrame.of(ApiKeys.FETCH, 18, waiting(1))));
+
+        var response = handler.forNodes().onFrame(client, TestFrame.of(ApiKeys.FETCH, 18, waiting(1)));
+        assertFalse(response.isDone(), "it has the memory to wait");
+        fixture.advanceTime(60_000);
+        assertTrue(response.isDone());
+        fixture.memory.release(fixture.memory.maxBytes());
+    }
 }

@@ -109,13 +109,14 @@ public final class ServerSettings {
     public static final ConfigKey<Integer> REQUEST_MAX_BYTES = ConfigKey.ofInt(
                     "socket.request.max.bytes", (int) (100 * MIB))
             .allow(v -> v >= 1, "1 or more bytes")
-            .doc("The maximum request size. The connection is closed when a request is larger, or when it takes"
+            .doc("The maximum size of a client's request. The connection is closed when a request is larger, or when it takes"
                     + " more than 64 MiB of memory once it is parsed, without records.");
 
     public static final ConfigKey<Long> QUEUED_MAX_BYTES = ConfigKey.ofBytes("queued.max.request.bytes", 16 * MIB)
             .allow(v -> v == -1 || v >= 1, "-1 (no limit), or 1 or more bytes")
-            .doc("The maximum memory of all requests together, at least 4 MiB. At the limit, the server stops"
-                    + " reading from connections.")
+            .doc("The maximum memory of all requests of clients together, at least 4 MiB. At the limit, the server"
+                    + " stops reading from them. Replication has as much again, and Raft, heartbeats and other"
+                    + " requests of nodes have a quarter.")
             .derived("a tenth of the memory, at least 16 MiB")
             .differsFromKafka("without a limit, requests can take the whole heap");
 

@@ -163,11 +163,16 @@ final class Acceptor extends SelectionHandler implements ConnectionOwner {
         return name;
     }
 
+    @Override
+    public Traffic traffic() {
+        return rates == null ? Traffic.CONTROL : Traffic.CLIENTS;
+    }
+
     /// The transport of an accepted connection. On its loop.
     Transport openTransport(SocketChannel socket, SelectionKey socketKey, SelectorDriver driver) throws IOException {
         if (tls == null) return new Transport.Plain(socket);
         var engine = tls.createEngine((InetSocketAddress) socket.getRemoteAddress());
-        return new TlsTransport(socket, socketKey, engine, driver, driver.tlsThreads(false));
+        return new TlsTransport(socket, socketKey, engine, driver, driver.tlsThreads(false), traffic());
     }
 
     /// An accepted connection is open. On its loop.

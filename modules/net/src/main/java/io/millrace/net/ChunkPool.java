@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/// Allocates and recycles the receive memory of one loop.
+/// Allocates and recycles the receive memory of one loop, for one kind of [Traffic].
 ///
-/// All connections of the loop are read into one shared chunk, one after the other. It is charged to the budget
+/// All its connections are read into one shared chunk, one after the other. It is charged to the budget
 /// only when it is full and still referenced. A large incomplete frame gets a chunk of its own.
 ///
 /// Chunks of up to 2 MiB are pooled, because allocating memory costs more than processing what is received into

@@ -7,6 +7,9 @@ sealed interface ConnectionOwner permits Acceptor, Connector {
     /// For logs and metrics: the name of the listener, or the purpose of the outbound connection.
     String name();
 
+    /// Whose memory its connections use.
+    Traffic traffic();
+
     /// A complete frame was received.
     void onFrame(SocketConnection connection, ReceivedFrame frame);
 

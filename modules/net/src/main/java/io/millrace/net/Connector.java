@@ -132,6 +132,11 @@ final class Connector extends SelectionHandler implements ConnectionOwner, Outbo
     }
 
     @Override
+    public Traffic traffic() {
+        return handler.traffic();
+    }
+
+    @Override
     public String name() {
         return name;
     }

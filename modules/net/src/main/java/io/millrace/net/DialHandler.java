@@ -4,6 +4,11 @@ package io.millrace.net;
 /// [Dialer#dial].
 public interface DialHandler {
 
+    /// Whose memory the connection uses; always the same.
+    default Traffic traffic() {
+        return Traffic.CLIENTS;
+    }
+
     /// The connection is open.
     void onOpened();
 

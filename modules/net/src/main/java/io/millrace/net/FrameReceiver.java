@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// # Memory limit for all requests
 ///
-/// [NetLimits#maxRequestBytesTotal] is divided: three quarters for chunks of single frames, one quarter for full
+/// The memory of each [Traffic] is divided: three quarters for chunks of single frames, one quarter for full
 /// shared chunks and for the heap. When a part is used up, connections that need it are not read until memory is
 /// released, and are then retried in the order in which they failed. Only those of [UnknownClients] are closed.
 /// While the part for large frames is nearly used up, reads are small, so that small requests continue and large

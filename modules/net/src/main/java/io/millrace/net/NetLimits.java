@@ -9,7 +9,8 @@ import java.time.Duration;
 /// @param maxConnectionsPerIp           open at once from one address
 /// @param maxInFlightPerConnection      requests of one connection whose responses are not sent
 /// @param maxRequestBytesTotal          memory of requests that are being received or have not been released, over
-///                                      all loops; `FrameReceiver` says by how much it can be exceeded
+///                                      all loops; `FrameReceiver` says by how much it can be exceeded.
+///                                      Other nodes have memory in addition ([Traffic])
 /// @param maxResponseBytesPerConnection reading pauses while the unsent responses occupy more than this
 /// @param idleTimeout                   a connection without traffic and without a pending request is closed after
 ///                                      this

@@ -1,5 +1,7 @@
 package io.millrace.net;
 
+import java.util.EnumMap;
+import java.util.Objects;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics.Counter;
 import java.io.IOException;
@@ -62,7 +64,7 @@ final class SelectorDriver implements EventLoop.IoDriver {
     private final EventLoop loop;
     private final Clock clock;
     private final SharedNetState shared;
-    private final ChunkPool pool;
+    private final Map<Traffic, ChunkPool> pools = new EnumMap<>(Traffic.class);
     private final LoopSelector selector;
     private final LogRateLimiter logRateLimiter = new LogRateLimiter();
     private final Counter failures;
@@ -95,9 +97,7 @@ final class SelectorDriver implements EventLoop.IoDriver {
         failures = shared.metrics().failureCounter(index);
         selector = new LoopSelector(this::enqueue, this::reportFailure);
         loop = new EventLoop(index, clock::monotonicNs, this, this::reportFailure, selector.completions());
-        pool = new ChunkPool(loop, shared.smallBudget(), shared.largeBudget(), this::scheduleMemoryRetry);
-        shared.smallBudget().addReleaseListener(this::scheduleMemoryRetry);
-        shared.largeBudget().addReleaseListener(this::scheduleMemoryRetry);
+        shared.budgets().forEach((traffic, budget) -> pools.put(traffic, budget.createPool(loop, this::scheduleMemoryRetry)));
     }
 
     @Override
@@ -170,8 +170,8 @@ final class SelectorDriver implements EventLoop.IoDriver {
         return selector;
     }
 
-    ChunkPool pool() {
-        return pool;
+    ChunkPool pool(Traffic traffic) {
+        return Objects.requireNonNull(pools.get(traffic));
     }
 
     UnknownClients unknownClients() {
@@ -315,7 +315,7 @@ final class SelectorDriver implements EventLoop.IoDriver {
     /// Makes the connection read again once receive memory has been released.
     void retryWhenMemoryFreed(SocketConnection connection) {
         waitingForMemory.add(connection);
-        if (isUnknownCheckScheduled) return;
+        if (isUnknownCheckScheduled || connection.owner().traffic() != Traffic.CLIENTS) return;
         isUnknownCheckScheduled = true;
         loop.schedule(UNKNOWN_CHECK_DELAY_NS, () -> {
             isUnknownCheckScheduled = false;
@@ -446,9 +446,10 @@ final class SelectorDriver implements EventLoop.IoDriver {
 
     private void checkConnections() {
         for (var connection : List.copyOf(connections)) connection.checkTimeouts(nowNs());
-        if (pool.isLowOnMemory()) unknownClients.closeThoseWithMemory(); // connections of other loops may wait for it
-        pool.trim();
+        // connections of other loops may wait for the memory
+        if (pool(Traffic.CLIENTS).isLowOnMemory()) unknownClients.closeThoseWithMemory();
+        pools.values().forEach(ChunkPool::trim);
         checkScheduled = false;
-        if (!connections.isEmpty() || pool.idleBytes() > 0) scheduleCheck();
+        if (!connections.isEmpty() || pools.values().stream().anyMatch(pool -> pool.idleBytes() > 0)) scheduleCheck();
     }
 }

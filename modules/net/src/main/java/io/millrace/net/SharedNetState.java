@@ -1,5 +1,7 @@
 package io.millrace.net;
 
+import java.util.EnumMap;
+import java.util.Map;
 import io.millrace.model.metrics.Metrics;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -10,8 +12,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param quotas         counts the connections of clients
 /// @param nodeQuotas     counts the connections of other nodes, so that clients cannot take their places
-/// @param smallBudget    memory for full shared chunks and for bytes saved on the heap, see [FrameReceiver]
-/// @param largeBudget    memory for chunks of single frames
+/// @param budgets        the receive memory
 /// @param tlsThreads     run the key operations of TLS handshakes; each connection has at most one task there
 /// @param nodeTlsThread  the same for connections between nodes, which must not wait behind thousands of clients
 /// @param reportedCauses which failures of peers were logged recently
@@ -19,8 +20,7 @@ record SharedNetState(
         NetLimits limits,
         ConnectionQuotas quotas,
         ConnectionQuotas nodeQuotas,
-        ByteBudget smallBudget,
-        ByteBudget largeBudget,
+        Map<Traffic, ReceiveBudget> budgets,
         NetMetrics metrics,
         Executor tlsThreads,
         Executor nodeTlsThread,
@@ -34,13 +34,13 @@ record SharedNetState(
     private static final long THREAD_IDLE_SECONDS = 10;
 
     static SharedNetState of(NetLimits limits, Metrics metrics) {
-        long small = limits.maxRequestBytesTotal() / 4;
+        var budgets = new EnumMap<Traffic, ReceiveBudget>(Traffic.class);
+        for (var traffic : Traffic.values()) budgets.put(traffic, ReceiveBudget.of(traffic.maxMemoryBytes(limits)));
         var shared = new SharedNetState(
                 limits,
                 new ConnectionQuotas(limits.maxConnections(), limits.maxConnectionsPerIp()),
                 new ConnectionQuotas(MAX_NODE_CONNECTIONS, MAX_NODE_CONNECTIONS_PER_IP),
-                new ByteBudget(small),
-                new ByteBudget(limits.maxRequestBytesTotal() - small),
+                budgets,
                 new NetMetrics(metrics),
                 startTlsThreads(
                         "tls-handshake-", Math.max(1, Runtime.getRuntime().availableProcessors() / 2)),
@@ -65,6 +65,6 @@ record SharedNetState(
     }
 
     long requestBytes() {
-        return smallBudget.reservedBytes() + largeBudget.reservedBytes();
+        return budgets.values().stream().mapToLong(ReceiveBudget::reservedBytes).sum();
     }
 }

@@ -77,7 +77,7 @@ final class SocketConnection extends SelectionHandler implements Connection {
         this.key = key;
         remoteAddress = info.remoteAddress();
         localAddress = info.localAddress();
-        receiver = new FrameReceiver(this, driver.pool(), driver.limits().maxFrameBytes());
+        receiver = new FrameReceiver(this, driver.pool(owner.traffic()), owner.traffic().maxFrameBytes(driver.limits()));
         responses = new ResponseQueue(this);
         timeouts = new PeerTimeouts(driver.limits(), receiver, responses, driver.nowNs());
         pause = new RequestPause(driver, () -> driver.enqueue(this, SelectionKey.OP_READ));
@@ -130,7 +130,7 @@ final class SocketConnection extends SelectionHandler implements Connection {
                 driver.countSent(sent);
             }
             if (tlsUpgrade != null && tlsUpgrade.isPrepared() && responses.pendingCount() == 0)
-                transport = tlsUpgrade.start(transport, receiver, key, driver);
+                transport = tlsUpgrade.start(transport, receiver, key, driver, owner.traffic());
         } catch (IOException e) {
             close(ClosingCause.of(e));
         } catch (Throwable failure) {
@@ -358,8 +358,9 @@ final class SocketConnection extends SelectionHandler implements Connection {
 
     @Override
     public void setMaxFrameBytes(int maxBytes) {
-        receiver.setMaxFrameBytes(Math.min(maxBytes, driver.limits().maxFrameBytes()));
-        requiresLogin = maxBytes < driver.limits().maxFrameBytes();
+        int limit = owner.traffic().maxFrameBytes(driver.limits());
+        receiver.setMaxFrameBytes(Math.min(maxBytes, limit));
+        requiresLogin = maxBytes < limit;
         if (isClientUnknown && !requiresLogin) onClientKnown();
     }
 

@@ -40,6 +40,7 @@ final class TlsTransport implements Transport {
     private final SSLEngine engine;
     private final SelectorDriver driver;
     private final Executor keyOperations;
+    private final ChunkPool pool;
     private final TlsBuffers buffers;
 
     /// Encrypted bytes that are not decrypted yet.
@@ -67,12 +68,13 @@ final class TlsTransport implements Transport {
     /// @param engine        not used before
     /// @param keyOperations runs the key operations of the handshake
     TlsTransport(
-            SocketChannel socket, SelectionKey key, SSLEngine engine, SelectorDriver driver, Executor keyOperations)
+            SocketChannel socket, SelectionKey key, SSLEngine engine, SelectorDriver driver, Executor keyOperations, Traffic traffic)
             throws SSLException {
         this.socket = socket;
         this.key = key;
         this.engine = engine;
         this.driver = driver;
+        this.pool = driver.pool(traffic);
         this.keyOperations = keyOperations;
         buffers = driver.tlsBuffers();
         engine.beginHandshake();
@@ -212,7 +214,7 @@ final class TlsTransport implements Transport {
 
     /// Copies the remaining bytes out of a shared buffer, in place of `previous`.
     private ByteBuffer keep(ByteBuffer previous, ByteBuffer rest) {
-        driver.pool().chargeHeapBytes(rest.remaining() - previous.capacity());
+        pool.chargeHeapBytes(rest.remaining() - previous.capacity());
         if (!rest.hasRemaining()) return NO_BYTES;
         return ByteBuffer.allocate(rest.remaining()).put(rest).flip();
     }

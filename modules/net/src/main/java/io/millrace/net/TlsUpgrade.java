@@ -46,7 +46,7 @@ final class TlsUpgrade {
     /// Starts the TLS handshake on the socket of `plain`.
     ///
     /// @param receiver has received nothing: that would be taken for a part of what arrives encrypted
-    Transport start(Transport plain, FrameReceiver receiver, SelectionKey key, SelectorDriver driver)
+    Transport start(Transport plain, FrameReceiver receiver, SelectionKey key, SelectorDriver driver, Traffic traffic)
             throws IOException {
         var prepared = engine;
         engine = null;
@@ -54,7 +54,7 @@ final class TlsUpgrade {
             throw new SSLException("the peer has sent something before the TLS handshake that it asked for");
         if (prepared == null || !(plain instanceof Transport.Plain(var socket)))
             throw new IllegalStateException("the connection is encrypted already");
-        var encrypted = new TlsTransport(socket, key, prepared, driver, keyOperations);
+        var encrypted = new TlsTransport(socket, key, prepared, driver, keyOperations, traffic);
         hasStarted = true;
         return encrypted;
     }

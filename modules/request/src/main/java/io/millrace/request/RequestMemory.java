@@ -20,13 +20,27 @@ public final class RequestMemory {
     private final long maxBytes;
     private final AtomicLong reservedBytes = new AtomicLong();
 
-    /// @param maxBytes the limit for all requests together
+    private final RequestMemory ofNodes;
+
+    /// @param maxBytes the limit for all requests of clients together
     public RequestMemory(long maxBytes, Metrics metrics) {
         this.maxBytes = maxBytes;
+        var nodes = new RequestMemory(maxBytes / 2);
+        this.ofNodes = nodes;
         metrics.gauge(
                 "millrace_parsed_requests_bytes",
                 "Heap taken by parsed requests until they are answered.",
-                reservedBytes::get);
+                () -> reservedBytes.get() + nodes.reservedBytes.get());
+    }
+
+    private RequestMemory(long maxBytes) {
+        this.maxBytes = maxBytes;
+        this.ofNodes = this;
+    }
+
+    /// Further memory for the requests of nodes, so that clients cannot keep a follower from fetching.
+    public RequestMemory ofNodes() {
+        return ofNodes;
     }
 
     public static RequestMemory ofHeap(Metrics metrics) {

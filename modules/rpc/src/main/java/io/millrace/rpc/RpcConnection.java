@@ -1,5 +1,6 @@
 package io.millrace.rpc;
 
+import io.millrace.net.Traffic;
 import io.millrace.config.HostPort;
 import io.millrace.net.DialHandler;
 import io.millrace.net.Frame;
@@ -159,6 +160,12 @@ final class RpcConnection implements DialHandler {
             }
         }
         if (pushListener != null) pushListener.onConnectionClosed(failure.reason());
+    }
+
+    /// The control loop comes after the loops with partitions.
+    @Override
+    public Traffic traffic() {
+        return loop.index() < factory.dialer().loopCount() ? Traffic.REPLICATION : Traffic.CONTROL;
     }
 
     @Override

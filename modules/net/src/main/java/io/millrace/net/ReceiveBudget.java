@@ -1,0 +1,25 @@
+package io.millrace.net;
+
+/// The receive memory of one kind of [Traffic], which all loops share; see [FrameReceiver]. Any thread.
+///
+/// @param small for full shared chunks, and for bytes saved on the heap
+/// @param large for chunks of single frames
+record ReceiveBudget(ByteBudget small, ByteBudget large) {
+
+    static ReceiveBudget of(long maxBytes) {
+        return new ReceiveBudget(new ByteBudget(maxBytes / 4), new ByteBudget(maxBytes - maxBytes / 4));
+    }
+
+    /// A pool for `loop` that is charged to this budget.
+    ///
+    /// @param onMemoryFreed called, on any thread, when a request for memory that failed may succeed
+    ChunkPool createPool(Loop loop, Runnable onMemoryFreed) {
+        small.addReleaseListener(onMemoryFreed);
+        large.addReleaseListener(onMemoryFreed);
+        return new ChunkPool(loop, small, large, onMemoryFreed);
+    }
+
+    long reservedBytes() {
+        return small.reservedBytes() + large.reservedBytes();
+    }
+}
