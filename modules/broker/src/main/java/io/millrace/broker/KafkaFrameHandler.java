@@ -111,7 +111,8 @@ public final class KafkaFrameHandler implements FrameHandler {
     }
 
     /// @param decisions what the sender may do; null if it may do everything
-    private Promise<OutboundFrame> handle(Connection connection, Frame frame, @Nullable AccessDecisions decisions, RequestMemory budget) {
+    private Promise<OutboundFrame> handle(
+            Connection connection, Frame frame, @Nullable AccessDecisions decisions, RequestMemory budget) {
         RequestContext context = null;
         try {
             long startNs = clock.monotonicNs();

@@ -272,7 +272,7 @@ class KafkaFrameHandlerTest {
         assertTrue(fixture.memory.tryReserve(fixture.memory.maxBytes()));
         assertThrows(RequestTooLargeException.class, () -> send(TestFrame.of(ApiKeys.FETCH, 18, waiting(1))));
 
-        var response = handler.forNodes().onFrame(client, TestFrame.of(ApiKeys.FETCH, 18, waiting(1)));
+        var response = frameHandler.forNodes().onFrame(client, TestFrame.of(ApiKeys.FETCH, 18, waiting(1)));
         assertFalse(response.isDone(), "it has the memory to wait");
         fixture.advanceTime(60_000);
         assertTrue(response.isDone());

@@ -1,7 +1,5 @@
 package io.millrace.net;
 
-import java.util.EnumMap;
-import java.util.Objects;
 import io.millrace.model.Clock;
 import io.millrace.model.metrics.Metrics.Counter;
 import java.io.IOException;
@@ -14,10 +12,12 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -97,7 +97,8 @@ final class SelectorDriver implements EventLoop.IoDriver {
         failures = shared.metrics().failureCounter(index);
         selector = new LoopSelector(this::enqueue, this::reportFailure);
         loop = new EventLoop(index, clock::monotonicNs, this, this::reportFailure, selector.completions());
-        shared.budgets().forEach((traffic, budget) -> pools.put(traffic, budget.createPool(loop, this::scheduleMemoryRetry)));
+        shared.budgets()
+                .forEach((traffic, budget) -> pools.put(traffic, budget.createPool(loop, this::scheduleMemoryRetry)));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.millrace.net;
 
+import io.millrace.model.metrics.Metrics;
 import java.util.EnumMap;
 import java.util.Map;
-import io.millrace.model.metrics.Metrics;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

@@ -77,7 +77,8 @@ final class SocketConnection extends SelectionHandler implements Connection {
         this.key = key;
         remoteAddress = info.remoteAddress();
         localAddress = info.localAddress();
-        receiver = new FrameReceiver(this, driver.pool(owner.traffic()), owner.traffic().maxFrameBytes(driver.limits()));
+        receiver = new FrameReceiver(
+                this, driver.pool(owner.traffic()), owner.traffic().maxFrameBytes(driver.limits()));
         responses = new ResponseQueue(this);
         timeouts = new PeerTimeouts(driver.limits(), receiver, responses, driver.nowNs());
         pause = new RequestPause(driver, () -> driver.enqueue(this, SelectionKey.OP_READ));

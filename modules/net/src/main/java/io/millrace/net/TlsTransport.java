@@ -68,7 +68,12 @@ final class TlsTransport implements Transport {
     /// @param engine        not used before
     /// @param keyOperations runs the key operations of the handshake
     TlsTransport(
-            SocketChannel socket, SelectionKey key, SSLEngine engine, SelectorDriver driver, Executor keyOperations, Traffic traffic)
+            SocketChannel socket,
+            SelectionKey key,
+            SSLEngine engine,
+            SelectorDriver driver,
+            Executor keyOperations,
+            Traffic traffic)
             throws SSLException {
         this.socket = socket;
         this.key = key;

@@ -24,7 +24,7 @@
 /// - Sockets and frames: `SocketConnection`, `Transport`, `FrameReceiver`, `ResponseQueue`, `PeerTimeouts`,
 ///   `RequestPause`, [Frame], [OutboundFrame].
 /// - Turns of clients: `FairQueue`, `LoopClient`.
-/// - Receive memory: `ChunkPool`, `Chunk`, `DirectMemory`, `ByteBudget`.
+/// - Receive memory: [Traffic], `ReceiveBudget`, `ChunkPool`, `Chunk`, `DirectMemory`, `ByteBudget`.
 /// - Limits and metrics: [NetLimits], `CloseReason`, `ClosingCause`, `LogRateLimiter`, `ClosingLog`,
 ///   `NetMetrics`.
 /// - Long iterations: `IterationMeter`, `MeasuredIteration`, `LongestIteration`, `LongestActivity`, `ThreadTimes`.

@@ -1,12 +1,12 @@
 package io.millrace.rpc;
 
-import io.millrace.net.Traffic;
 import io.millrace.config.HostPort;
 import io.millrace.net.DialHandler;
 import io.millrace.net.Frame;
 import io.millrace.net.Loop;
 import io.millrace.net.OutboundConnection;
 import io.millrace.net.OutboundFrame;
+import io.millrace.net.Traffic;
 import io.millrace.rpc.Handshake.Side;
 import io.millrace.rpc.RpcResult.Failed;
 import io.millrace.rpc.RpcResult.FailureKind;

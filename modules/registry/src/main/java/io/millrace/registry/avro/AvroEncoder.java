@@ -1,6 +1,5 @@
 package io.millrace.registry.avro;
 
-import java.math.BigInteger;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.millrace.json.JsonValue;
@@ -16,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /// Checks the flags of a query. Unknown parameters are ignored, as in Confluent's registry, and an empty value
 /// counts as none.

@@ -9,7 +9,6 @@ import io.millrace.registry.schema.CompatibilityLevel;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Settings of a subject, a context or everything.

@@ -1,7 +1,6 @@
 package io.millrace.registry.state;
 
 import io.millrace.json.JsonValue.JsonArray;
-import io.millrace.json.JsonValue.JsonBoolean;
 import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValue.JsonString;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.millrace.http.rest.route;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import java.util.regex.Pattern;
+
 import com.sun.net.httpserver.Headers;
 import io.millrace.client.KafkaSession;
 import java.nio.ByteBuffer;
@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /// A request to the REST API.
 ///
