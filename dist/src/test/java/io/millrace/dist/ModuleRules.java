@@ -229,7 +229,13 @@ final class ModuleRules {
             Map.entry("org/tinylog/", Set.of("cli")));
 
     /// Packages of a library in which a module has a class of its own that replaces the library's.
-    private static final Map<String, String> REPLACED_PACKAGES = Map.of("org/apache/ratis/util/", "quorum");
+    private static final Map<String, String> REPLACED_PACKAGES = Map.of(
+            "org/apache/ratis/util/",
+            "quorum",
+            "org/apache/ratis/server/impl/",
+            "quorum",
+            "org/apache/ratis/server/leader/",
+            "quorum");
 
     /// Modules that the simulator runs on one thread: the same seed must give the same run.
     private static final Set<String> SIMULATED = Set.of(

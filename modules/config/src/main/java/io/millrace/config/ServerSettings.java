@@ -109,8 +109,9 @@ public final class ServerSettings {
     public static final ConfigKey<Integer> REQUEST_MAX_BYTES = ConfigKey.ofInt(
                     "socket.request.max.bytes", (int) (100 * MIB))
             .allow(v -> v >= 1, "1 or more bytes")
-            .doc("The maximum size of a client's request. The connection is closed when a request is larger, or when it takes"
-                    + " more than 64 MiB of memory once it is parsed, without records.");
+            .doc(
+                    "The maximum size of a client's request. The connection is closed when a request is larger, or when it takes"
+                            + " more than 64 MiB of memory once it is parsed, without records.");
 
     public static final ConfigKey<Long> QUEUED_MAX_BYTES = ConfigKey.ofBytes("queued.max.request.bytes", 16 * MIB)
             .allow(v -> v == -1 || v >= 1, "-1 (no limit), or 1 or more bytes")
@@ -159,6 +160,13 @@ public final class ServerSettings {
                     + " rest.");
 
     // ---- the cluster
+
+    public static final ConfigKey<Integer> ELECTION_TIMEOUT_MS = ConfigKey.ofInt(
+                    "controller.quorum.election.timeout.ms", 1_000)
+            .allow(v -> v >= 0, "0 or more milliseconds")
+            .doc("For how long the voters wait at most for a silent controller before they elect another; from"
+                    + " 200 ms to a minute. While their messages are late, they wait up to eight times as long. A"
+                    + " controller whose process has ended is replaced at once.");
 
     /// Not a Kafka setting.
     public static final ConfigKey<Boolean> LEADERSHIP_ALLOWED = ConfigKey.ofBoolean("leadership.allowed", true)
@@ -355,6 +363,7 @@ public final class ServerSettings {
                             FETCH_MAX_BYTES,
                             FETCH_SESSIONS,
                             DESCRIBE_MAX_PARTITIONS,
+                            ELECTION_TIMEOUT_MS,
                             LEADERSHIP_ALLOWED,
                             CORDONED_LOG_DIRS,
                             REPLICAS_MOVE_TO,
@@ -426,6 +435,11 @@ public final class ServerSettings {
             if (brokerId >= 0) return brokerId;
         }
         return values.get(NODE_ID);
+    }
+
+    /// The election timeout of the voters, within the range that has an effect.
+    public static Duration electionTimeout(ConfigValues values) {
+        return Duration.ofMillis(Math.clamp(values.get(ELECTION_TIMEOUT_MS), 200, 60_000));
     }
 
     /// The data directories: `log.dirs`, else `log.dir`; at least one.

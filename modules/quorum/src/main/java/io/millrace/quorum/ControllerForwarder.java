@@ -11,6 +11,8 @@ import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -39,7 +41,12 @@ final class ControllerForwarder {
         boolean tryDecide(ControllerCommand command, Consumer<ControllerResponse> callback);
     }
 
-    private record PendingCommand(ControllerCommand command, Consumer<ControllerResponse> callback, long deadlineNs) {}
+    /// @param responders the nodes that have responded without deciding the command
+    private record PendingCommand(
+            ControllerCommand command,
+            Consumer<ControllerResponse> callback,
+            long deadlineNs,
+            Set<Integer> responders) {}
 
     private final Loop quorumLoop;
     private final Clock clock;
@@ -77,7 +84,8 @@ final class ControllerForwarder {
             pendingCount--;
             callback.accept(response);
         };
-        trySend(new PendingCommand(command, countingCallback, clock.monotonicNs() + RETRY_TIMEOUT.toNanos()));
+        trySend(new PendingCommand(
+                command, countingCallback, clock.monotonicNs() + RETRY_TIMEOUT.toNanos(), new TreeSet<>()));
     }
 
     private void trySend(PendingCommand pending) {
@@ -117,6 +125,7 @@ final class ControllerForwarder {
 
     private void onResponse(PendingCommand pending, int node, QuorumMessages.CommandResponse response) {
         if (!response.isDecided()) {
+            pending.responders().add(node);
             controllerLocator.onResponse(
                     node, response.leader() == node ? ControllerLocator.UNKNOWN : response.leader());
             retryLater(pending);
@@ -155,7 +164,7 @@ final class ControllerForwarder {
             var voters = metadataCache.newest().properties().voters();
             pending.callback()
                     .accept(new ControllerResponse.Refused(
-                            Errors.NOT_CONTROLLER, controllerLocator.explainAbsence(voters)));
+                            Errors.NOT_CONTROLLER, controllerLocator.explainAbsence(voters, pending.responders())));
             return;
         }
         quorumLoop.schedule(RETRY_DELAY_NS, () -> {

@@ -3,6 +3,7 @@ package io.millrace.quorum;
 import io.millrace.metadata.image.ClusterLevel;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -49,8 +50,12 @@ final class ControllerLocator {
     /// The error message when no controller was found for longer than an election takes.
     ///
     /// @param voters the voters of the metadata log, empty if unknown
-    String explainAbsence(List<Integer> voters) {
-        if (voters.isEmpty() || voters.equals(List.of(self))) return NO_CONTROLLER;
+    /// @param responders other nodes that are known to run
+    String explainAbsence(List<Integer> voters, Set<Integer> responders) {
+        long running = voters.stream()
+                .filter(voter -> voter == self || responders.contains(voter))
+                .count();
+        if (voters.isEmpty() || running > voters.size() / 2) return NO_CONTROLLER;
         if (voters.size() == 1)
             return "There is no controller until node %d runs: it is the only voter. Start it, or try again. If it is lost for good: millrace cluster recover --dry-run"
                     .formatted(voters.getFirst());

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -287,6 +288,8 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     public ByteBuffer send(int node, ByteBuffer message) throws IOException {
         var channel = peerChannels.channelTo(node, PeerChannels.Purpose.RAFT);
         var timeout = message.remaining() > LARGE_MESSAGE_BYTES ? SNAPSHOT_RPC_TIMEOUT : RPC_TIMEOUT;
+        var open = log;
+        if (open != null) timeout = Collections.max(List.of(timeout, open.electionTimeout()));
         return switch (channel.sendFromAnyThread(PeerApi.RAFT, message, timeout).join()) {
             case RpcResult.Response(var _, var body) -> decodeResult(body);
             case RpcResult.Failed(var _, var reason) ->

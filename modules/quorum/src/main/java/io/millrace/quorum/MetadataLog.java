@@ -3,6 +3,7 @@ package io.millrace.quorum;
 import io.millrace.model.Promise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -120,6 +121,11 @@ public interface MetadataLog extends AutoCloseable {
     /// Starts an election at once, without waiting for the election timeout, because the process of the leader is
     /// known to have ended.
     void startElection();
+
+    /// For how long this voter waits for others at present; zero if responses need no more time than usual.
+    default Duration electionTimeout() {
+        return Duration.ZERO;
+    }
 
     /// Asks another voter to become the leader, because this node cannot write to its disk or is about to stop.
     /// Does nothing if this node is not the leader. It may fail, and must not be called on an event loop.

@@ -13,6 +13,7 @@ import io.millrace.rpc.RpcChannelFactory;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,12 @@ class ControllerForwarderTest {
     void nothingIsSaidAboutUnknownVotersOrThisNode() {
         assertEquals("There is no controller for now; try again.", refusal(List.of()));
         assertEquals("There is no controller for now; try again.", refusal(List.of(2)));
+    }
+
+    @Test
+    void noRecoveryIsSuggestedWhileMostVotersRespond() {
+        var locator = new ControllerLocator(2, List::of, () -> false);
+        assertEquals(ControllerLocator.NO_CONTROLLER, locator.explainAbsence(List.of(1, 2, 3), Set.of(3)));
     }
 
     /// The message of the refusal after all retries.

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -102,5 +104,28 @@ class RatisVotersTest extends VotersContract {
                 assertNotNull(channel.tryLock());
             }
         }
+    }
+
+    /// Without the backoff, each leader steps down and each election ends before the first response.
+    @Test
+    @Tag("full")
+    void votersThatRespondLaterThanTheTimeoutKeepALeader() throws IOException {
+        three();
+        voters.delayResponses(1_200);
+        var first = leader();
+        voters.runUntil(() -> first.log().electionTimeout().toSeconds() >= 4);
+        commit("slow");
+        long term = leader().term();
+        commit("still slow");
+        assertEquals(term, leader().term());
+
+        voters.delayResponses(0);
+        commit("quick");
+        var log = leader().log();
+        long endNs = System.nanoTime() + 1_500_000_000;
+        voters.runUntil(() -> {
+            assertTrue(log.state().contactAgeMs() < 900, "heartbeats are as frequent as before");
+            return System.nanoTime() - endNs > 0;
+        });
     }
 }

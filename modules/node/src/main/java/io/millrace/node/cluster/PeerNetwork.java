@@ -1,6 +1,7 @@
 package io.millrace.node.cluster;
 
 import io.millrace.config.HostPort;
+import io.millrace.config.ServerSettings;
 import io.millrace.metadata.controller.ConfigSchema;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.image.ClusterLevel;
@@ -96,7 +97,11 @@ public final class PeerNetwork implements AutoCloseable {
                     identity.nodeId(),
                     identity.clusterId(),
                     credentials.keyFile().isFirstNode(),
-                    new RatisStorage(dataDir.resolve(DataDirSetup.METADATA_DIR), qualifiedId, identity.nodeId()),
+                    new RatisStorage(
+                            dataDir.resolve(DataDirSetup.METADATA_DIR),
+                            qualifiedId,
+                            identity.nodeId(),
+                            ServerSettings.electionTimeout(config.values())),
                     new RpcChannelFactory(loops, key, () -> self),
                     peerServer,
                     peerAddresses);

@@ -41,11 +41,6 @@ public final class GenerationWatch implements AutoCloseable {
     /// A machine that does not respond delays the start of this node by at most so long.
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /// The log says after so many checks that there is no quorum, and then once in [#CHECKS_PER_WARNING].
-    private static final int CHECKS_BEFORE_WARNING = 4;
-
-    private static final int CHECKS_PER_WARNING = 30;
-
     private final RecoveryParticipant participant;
     private final PeerAddresses addresses;
     private final RpcChannelFactory channelFactory;
@@ -53,7 +48,7 @@ public final class GenerationWatch implements AutoCloseable {
     private final Map<HostPort, RpcChannel> channels = new LinkedHashMap<>();
     private final Set<Generation> rivals = new LinkedHashSet<>();
     private final CompletableFuture<Void> firstCheck = new CompletableFuture<>();
-    private int checksWithoutQuorum;
+    private final QuorumOutage outage;
 
     /// Whether a node of another cluster has tried to connect since the last check.
     private boolean isSuspicious;
@@ -68,6 +63,7 @@ public final class GenerationWatch implements AutoCloseable {
         this.addresses = addresses;
         this.channelFactory = channelFactory;
         this.loop = loop;
+        this.outage = new QuorumOutage(participant.files().dataDir());
     }
 
     /// Begins to ask. Thread-safe.
@@ -97,13 +93,8 @@ public final class GenerationWatch implements AutoCloseable {
     private void check() {
         if (isClosed) return;
         boolean hasQuorum = participant.hasQuorum() || addresses.others().isEmpty();
-        checksWithoutQuorum = hasQuorum ? 0 : checksWithoutQuorum + 1;
-        if (checksWithoutQuorum % CHECKS_PER_WARNING == CHECKS_BEFORE_WARNING
-                && !participant.files().hasChanged())
-            LOG.warn(
-                    "there is no metadata quorum: start the voters that are down; if most of them are lost for good,"
-                            + " type on this machine: millrace cluster recover --data {} --dry-run",
-                    participant.files().dataDir());
+        if (hasQuorum) outage.end();
+        else if (!participant.files().hasChanged()) outage.onCheck(voters()).ifPresent(LOG::warn);
         var image = participant.quorum().image();
         boolean asksAll = !firstCheck.isDone() || !hasQuorum || isSuspicious;
         isSuspicious = false;
@@ -111,9 +102,21 @@ public final class GenerationWatch implements AutoCloseable {
                 id -> asksAll || image.node(id).filter(Node::isActive).isEmpty());
         closeChannelsExcept(asked);
         askAll(asked).thenAccept(results -> {
+            for (int node : addresses.others()) {
+                int index = addresses.addressOf(node).map(asked::indexOf).orElse(-1);
+                if (index >= 0) outage.onResult(node, results.get(index));
+            }
             if (!followLatest(results)) firstCheck.complete(null);
             loop.schedule(INTERVAL_NS, this::check);
         });
+    }
+
+    /// A node that has started without a quorum may know no voters: then any other node may be one.
+    private List<Integer> voters() {
+        var quorum = participant.quorum();
+        var voters = quorum.peers().votersOfOwnLog();
+        if (voters.isEmpty()) voters = quorum.image().properties().voters();
+        return voters.isEmpty() ? addresses.others() : voters;
     }
 
     private List<HostPort> addressesOf(Predicate<Integer> nodes) {

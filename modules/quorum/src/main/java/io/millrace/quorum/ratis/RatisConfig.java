@@ -1,6 +1,7 @@
 package io.millrace.quorum.ratis;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
@@ -20,6 +21,8 @@ final class RatisConfig {
 
     /// A snapshot is taken after this many entries, and when the log is closed.
     private static final long ENTRIES_PER_SNAPSHOT = 10_000;
+
+    static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private RatisConfig() {}
 
@@ -55,15 +58,21 @@ final class RatisConfig {
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
 
-    /// The leader sends heartbeats every quarter of a second. Followers start an election after half a second to
-    /// one second without one. A leader steps down when it has had no contact with a majority for as long. A
-    /// process that was paused continues afterwards: whether it is still the leader follows from the term, not
+    /// Followers start an election after between half of `timeout` and all of it without a heartbeat. A leader
+    /// steps down when it has had no contact with a majority for `timeout`.
+    ///
+    /// A running server may read one bound before the change and the other bound after it. They stay in order as
+    /// long as the timeout at most doubles or halves.
+    static void setElectionTimeout(RaftProperties properties, Duration timeout) {
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(timeout.toMillis() / 2));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(timeout.toMillis()));
+    }
+
+    /// A process that was paused continues afterwards: whether it is still the leader follows from the term, not
     /// from the length of the pause.
     private static void elections(RaftProperties properties, boolean hasNoPeers) {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(hasNoPeers ? 5 : 150));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(hasNoPeers ? 20 : 500));
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(500));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(1000));
         RaftServerConfigKeys.Rpc.setSleepTime(properties, millis(50));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(1000));
         // Allows going from one voter to three in one step: with two voters, either failure would stop the quorum.
@@ -73,7 +82,7 @@ final class RatisConfig {
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(30, TimeUnit.DAYS));
     }
 
-    private static TimeDuration millis(int amount) {
+    private static TimeDuration millis(long amount) {
         return TimeDuration.valueOf(amount, TimeUnit.MILLISECONDS);
     }
 }

@@ -13,6 +13,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -90,6 +92,8 @@ public final class RatisMetadataLog implements MetadataLog {
     private final boolean mayBootstrap;
     private final RaftTransport transport;
     private final RatisContactTimes contactTimes = new RatisContactTimes();
+    private final RaftProperties properties;
+    private final ElectionBackoff backoff;
     private final RaftGroupId groupId;
     private final RatisGroupFiles files;
     private final RaftPeerId peerId;
@@ -106,16 +110,26 @@ public final class RatisMetadataLog implements MetadataLog {
     /// @param clusterId the id of its cluster
     /// @param nodeId    this node
     public RatisMetadataLog(Path dir, String clusterId, int nodeId) {
-        this(dir, clusterId, nodeId, true, RaftTransport.NO_PEERS);
+        this(dir, clusterId, nodeId, true, RaftTransport.NO_PEERS, RatisConfig.DEFAULT_ELECTION_TIMEOUT);
     }
 
     /// @param mayBootstrap whether a new log may start with this node as the only voter. Otherwise it waits until
     ///                     the leader adds this node
     /// @param transport    sends messages to other voters
-    RatisMetadataLog(Path dir, String clusterId, int nodeId, boolean mayBootstrap, RaftTransport transport) {
+    RatisMetadataLog(
+            Path dir,
+            String clusterId,
+            int nodeId,
+            boolean mayBootstrap,
+            RaftTransport transport,
+            Duration electionTimeout) {
         this.dir = dir;
         this.mayBootstrap = mayBootstrap;
         this.transport = transport;
+        this.properties = RatisConfig.of(dir, transport.peers().isEmpty());
+        RatisConfig.setElectionTimeout(properties, electionTimeout);
+        this.backoff =
+                new ElectionBackoff(electionTimeout, timeout -> RatisConfig.setElectionTimeout(properties, timeout));
         this.groupId = groupId(clusterId);
         this.files = new RatisGroupFiles(dir.resolve(groupId.getUuid().toString()));
         this.peerId = RatisPeerNames.peerId(nodeId);
@@ -163,8 +177,8 @@ public final class RatisMetadataLog implements MetadataLog {
                     .setServerId(peerId)
                     .setGroup(RaftGroup.valueOf(groupId, voters))
                     .setOption(RaftStorage.StartupOption.RECOVER)
-                    .setProperties(RatisConfig.of(dir, transport.peers().isEmpty()))
-                    .setParameters(RatisRpc.parameters(transport, contactTimes))
+                    .setProperties(properties)
+                    .setParameters(RatisRpc.parameters(transport, contactTimes, backoff))
                     .setStateMachine(newMachine)
                     .build();
             started.start();
@@ -316,7 +330,7 @@ public final class RatisMetadataLog implements MetadataLog {
         if (message.hasRemaining() && message.get(message.position()) == RatisSnapshotTransfer.REQUEST)
             return RatisSnapshotTransfer.respond(running(), groupId, files, message.position(message.position() + 1));
         if (hasEnded()) throw new IOException("the metadata log in " + dir + " has stopped");
-        return RatisRpc.handle(running(), message);
+        return RatisRpc.handle(running(), message, backoff);
     }
 
     private RaftServer running() throws IOException {
@@ -332,6 +346,11 @@ public final class RatisMetadataLog implements MetadataLog {
         } catch (IOException e) {
             LOG.info("this node cannot start an election now: {}", cause(e));
         }
+    }
+
+    @Override
+    public Duration electionTimeout() {
+        return backoff.timeout();
     }
 
     @Override

@@ -29,6 +29,10 @@ import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.ServerFactory;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.leader.SteadyLogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.util.IOUtils;
@@ -40,8 +44,7 @@ import org.apache.ratis.util.TimeDuration;
 /// Ratis creates an instance by the name of the class. The transport is passed in the parameters of the server.
 public final class RatisRpc implements RpcType {
 
-    private static final String TRANSPORT_KEY = "millrace.transport";
-    private static final String CONTACT_TIMES_KEY = "millrace.contact-times";
+    private static final String FACTORY_KEY = "millrace.factory";
 
     private static final TimeDuration SNAPSHOT_RETRY_BACKOFF = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
 
@@ -52,10 +55,12 @@ public final class RatisRpc implements RpcType {
     private static final byte ELECT = 4;
 
     /// @param contactTimes notified of every voter that follows this one
-    static Parameters parameters(RaftTransport transport, RatisContactTimes contactTimes) {
+    static Parameters parameters(RaftTransport transport, RatisContactTimes contactTimes, ElectionBackoff backoff) {
         var parameters = new Parameters();
-        parameters.put(TRANSPORT_KEY, transport, RaftTransport.class);
-        parameters.put(CONTACT_TIMES_KEY, contactTimes, RatisContactTimes.class);
+        parameters.put(
+                FACTORY_KEY,
+                new Factory(new TransportServerRpc(new RatisRpc(), transport, contactTimes, backoff)),
+                Factory.class);
         return parameters;
     }
 
@@ -63,17 +68,24 @@ public final class RatisRpc implements RpcType {
     ///
     /// @return the response of `server`
     /// @throws IOException when the server cannot respond, or the message is invalid
-    static ByteBuffer handle(RaftServer server, ByteBuffer message) throws IOException {
+    static ByteBuffer handle(RaftServer server, ByteBuffer message, ElectionBackoff backoff) throws IOException {
         if (!message.hasRemaining()) throw new IOException("an empty message of a voter");
         byte type = message.get();
         MessageLite response = switch (type) {
-            case APPEND -> server.appendEntries(AppendEntriesRequestProto.parseFrom(message));
+            case APPEND -> appendEntries(server, AppendEntriesRequestProto.parseFrom(message), backoff);
             case VOTE -> requestVote(server, RequestVoteRequestProto.parseFrom(message));
             case SNAPSHOT -> server.installSnapshot(InstallSnapshotRequestProto.parseFrom(message));
             case ELECT -> server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(message));
             default -> throw new IOException("unknown type of message from a voter: " + type);
         };
         return ByteBuffer.wrap(response.toByteArray());
+    }
+
+    private static MessageLite appendEntries(
+            RaftServer server, AppendEntriesRequestProto request, ElectionBackoff backoff) throws IOException {
+        var leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+        backoff.onContact(RatisPeerNames.nodeId(leader), request.getLeaderTerm(), System.nanoTime());
+        return server.appendEntries(request);
     }
 
     private static MessageLite requestVote(RaftServer server, RequestVoteRequestProto request) throws IOException {
@@ -88,25 +100,24 @@ public final class RatisRpc implements RpcType {
 
     @Override
     public ServerFactory newFactory(Parameters parameters) {
-        var transport = parameters == null ? null : parameters.get(TRANSPORT_KEY, RaftTransport.class);
-        var contactTimes = parameters == null ? null : parameters.get(CONTACT_TIMES_KEY, RatisContactTimes.class);
-        return new Factory(
-                this,
-                transport == null ? RaftTransport.NO_PEERS : transport,
-                contactTimes == null ? new RatisContactTimes() : contactTimes);
+        return parameters.getNonNull(FACTORY_KEY, Factory.class);
     }
 
-    private record Factory(RpcType rpcType, RaftTransport transport, RatisContactTimes contactTimes)
-            implements ServerFactory, ClientFactory {
+    private record Factory(RaftServerRpc rpc) implements ServerFactory, ClientFactory {
 
         @Override
         public RpcType getRpcType() {
-            return rpcType;
+            return rpc.getRpcType();
         }
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
-            return new TransportServerRpc(rpcType, transport, contactTimes);
+            return rpc;
+        }
+
+        @Override
+        public LogAppender newLogAppender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+            return new SteadyLogAppender(server, leader, follower);
         }
 
         @Override
@@ -115,16 +126,18 @@ public final class RatisRpc implements RpcType {
         }
     }
 
-    private record TransportServerRpc(RpcType rpcType, RaftTransport transport, RatisContactTimes contactTimes)
+    private record TransportServerRpc(
+            RpcType rpcType, RaftTransport transport, RatisContactTimes contactTimes, ElectionBackoff backoff)
             implements RaftServerRpc {
 
         @Override
         public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
             long requestNs = contactTimes.nowNs();
             var response = send(APPEND, request.getServerRequest(), request, AppendEntriesReplyProto.parser());
+            backoff.onContact(receiverId(request.getServerRequest()), request.getLeaderTerm(), contactTimes.nowNs());
             // Do not pass NOT_LEADER on to Ratis. This thread would then wait for a lock whose owner waits for
             // this thread to end, and for five seconds the voter could neither vote nor follow. A deposed leader
-            // finds out within a second anyway: by the missing contact, or from the next leader.
+            // finds out soon anyway: by the missing contact, or from the next leader.
             if (response.getResult() == AppendResult.NOT_LEADER) {
                 throw new IOException("another node leads in term " + response.getTerm());
             }
@@ -134,7 +147,10 @@ public final class RatisRpc implements RpcType {
 
         @Override
         public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-            return send(VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+            long requestNs = contactTimes.nowNs();
+            var response = send(VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
+            backoff.onDelay(requestNs, contactTimes.nowNs());
+            return response;
         }
 
         @Override
@@ -166,7 +182,12 @@ public final class RatisRpc implements RpcType {
                 throws IOException {
             byte[] encoded = message.toByteArray();
             var bytes = ByteBuffer.allocate(1 + encoded.length).put(type).put(encoded);
-            return parser.parseFrom(transport.send(receiverId(header), bytes.flip()));
+            try {
+                return parser.parseFrom(transport.send(receiverId(header), bytes.flip()));
+            } catch (IOException e) {
+                backoff.onFailure(receiverId(header));
+                throw e;
+            }
         }
 
         private static int receiverId(RaftRpcRequestProto header) {

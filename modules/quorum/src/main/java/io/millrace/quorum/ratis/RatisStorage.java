@@ -6,6 +6,7 @@ import io.millrace.quorum.VoterStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,18 +21,25 @@ public final class RatisStorage implements VoterStorage {
     private final Path dir;
     private final String clusterId;
     private final int nodeId;
+    private final Duration electionTimeout;
 
     /// Ratis blocks its callers. These are daemon threads, so they do not keep the process alive.
     private final ExecutorService executor = Executors.newCachedThreadPool(
             work -> Thread.ofPlatform().name("voter").daemon().unstarted(work));
 
+    /// With the default election timeout.
+    public RatisStorage(Path dir, String clusterId, int nodeId) {
+        this(dir, clusterId, nodeId, RatisConfig.DEFAULT_ELECTION_TIMEOUT);
+    }
+
     /// @param dir       a directory for this log alone; created when this node becomes a voter
     /// @param clusterId the id of its cluster
     /// @param nodeId    this node
-    public RatisStorage(Path dir, String clusterId, int nodeId) {
+    public RatisStorage(Path dir, String clusterId, int nodeId, Duration electionTimeout) {
         this.dir = dir;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
+        this.electionTimeout = electionTimeout;
     }
 
     /// Checks that Ratis will sync its directories, which depends on the order of the class path: see [FileUtils].
@@ -60,7 +68,7 @@ public final class RatisStorage implements VoterStorage {
 
     @Override
     public MetadataLog createLog(boolean mayBootstrap, RaftTransport transport) {
-        return new RatisMetadataLog(dir, clusterId, nodeId, mayBootstrap, transport);
+        return new RatisMetadataLog(dir, clusterId, nodeId, mayBootstrap, transport, electionTimeout);
     }
 
     @Override
