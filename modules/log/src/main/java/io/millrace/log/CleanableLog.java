@@ -1,12 +1,14 @@
 package io.millrace.log;
 
 import io.millrace.log.compaction.CompactionBacklog;
+import io.millrace.log.compaction.DeleteHorizons;
 import io.millrace.log.segment.ClosedSegment;
 import io.millrace.log.segment.Segment;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// The part of a log that compaction uses: how much there is to compact, and replacing segments with compacted
 /// ones. Belongs to the loop of the log, except for the methods marked "Any thread".
@@ -15,16 +17,35 @@ final class CleanableLog {
     private final Log log;
     private final PartitionDir partitionDir;
     private final SegmentReplacement segmentReplacement;
+    private final DeleteHorizons horizons;
 
-    CleanableLog(Log log, PartitionDir partitionDir, SegmentReplacement segmentReplacement) {
+    CleanableLog(Log log, PartitionDir partitionDir, SegmentReplacement segmentReplacement, DeleteHorizons horizons) {
         this.log = log;
         this.partitionDir = partitionDir;
         this.segmentReplacement = segmentReplacement;
+        this.horizons = horizons;
     }
 
     /// How much of the log is not compacted yet, counting only what lies before `stableOffset`.
     CompactionBacklog backlog(long stableOffset) {
-        return segmentReplacement.backlog(log.config(), log.startOffset(), cleanableEnd(stableOffset));
+        var backlog = segmentReplacement.backlog(log.config(), log.startOffset(), cleanableEnd(stableOffset));
+        // an idle log would never reach the minimum share; a share of 1 is never to be reached
+        boolean hasLastRecords =
+                backlog.dirtyBytes() > 0 && log.config().compaction().minDirtyRatio() < 1 && isIdle();
+        boolean hasExpired = backlog.cleanBytes() > 0 && horizons.isPurgeDue();
+        return hasLastRecords || hasExpired ? backlog.asDue() : backlog;
+    }
+
+    /// Whether nothing was appended for both `segment.ms` and `delete.retention.ms`.
+    boolean isIdle() {
+        long idleMs = TimeUnit.NANOSECONDS.toMillis(partitionDir.clock().monotonicNs() - log.lastAppendNs());
+        return idleMs
+                > Math.max(log.config().segmentMs(), log.config().compaction().deleteRetentionMs());
+    }
+
+    /// Any thread.
+    DeleteHorizons horizons() {
+        return horizons;
     }
 
     /// Creates a compaction; empty when there is nothing to compact or another one is running. [#endCompaction]
@@ -33,7 +54,7 @@ final class CleanableLog {
         // without a purge point of its own in the checkpoint, all that is compacted would count as purged
         log.purges().raiseTo(0);
         return segmentReplacement
-                .startCompaction(log.config(), log.startOffset(), cleanableEnd(stableOffset))
+                .startCompaction(log.config(), log.startOffset(), cleanableEnd(stableOffset), horizons)
                 .map(plan -> new Cleaner(this, partitionDir, plan, resources, nowMs));
     }
 
@@ -81,9 +102,11 @@ final class CleanableLog {
         log.lifecycle().runOrFail(segmentReplacement::completeSwap);
     }
 
-    /// Records that the log is compacted up to `offset`.
-    void onCleanedTo(long offset) {
-        if (isCompacting()) partitionDir.checkpoints().setFirstDirtyOffset(partitionDir.name(), offset);
+    /// Records that the log is compacted up to `offset`, and when the tombstones there expire.
+    void onCleanedTo(long offset, long purgeDueMs) {
+        if (!isCompacting()) return;
+        horizons.onCompacted(purgeDueMs);
+        partitionDir.checkpoints().setFirstDirtyOffset(partitionDir.name(), offset);
     }
 
     /// Ends the running compaction, whatever its outcome.

@@ -60,6 +60,7 @@ public final class Cleaner {
     private final CleaningPlan plan;
     private final Resources resources;
     private final long nowMs;
+    private final boolean isPurgeDue;
     private Phase phase = this::start;
     private @Nullable OffsetMapBuilder mapBuilder;
     private @Nullable SegmentRewriter segmentRewriter;
@@ -75,6 +76,7 @@ public final class Cleaner {
         this.plan = plan;
         this.resources = resources;
         this.nowMs = nowMs;
+        this.isPurgeDue = log.horizons().isPurgeDue();
     }
 
     /// Runs one step. After an exception only [#discard] may be called.
@@ -102,7 +104,8 @@ public final class Cleaner {
     private Step buildMap(OffsetMapBuilder builder, OffsetMap map) throws IOException, MalformedRecords {
         if (builder.step(STEP_BYTES)) return MORE;
         long cleanedEnd = builder.coveredEnd();
-        if (cleanedEnd <= plan.firstDirtyOffset()) return new Step.Done(CleaningResult.of(Outcome.NOTHING_TO_DO));
+        if (cleanedEnd <= plan.firstDirtyOffset() && !isPurgeDue)
+            return new Step.Done(CleaningResult.of(Outcome.NOTHING_TO_DO));
         var rules =
                 new CleaningRules(plan, map, cleanedEnd, resources.limits().maxPurgedEnd(), nowMs, resources.reader());
         var markers = new MarkerLookahead(partitionDir.disk(), plan.allSegments(), resources.reader());
@@ -124,7 +127,7 @@ public final class Cleaner {
 
     private Step rewrite(SegmentRewriter rewriter, CleaningRules rules, Supplier<CleaningResult> result)
             throws IOException, MalformedRecords {
-        if (!rewriter.hasNext()) return checkpointProgress(result.get());
+        if (!rewriter.hasNext()) return checkpointProgress(result.get(), rules.purgeDueMs());
         var cleaned = rewriter.step(STEP_BYTES);
         if (cleaned == null) return MORE;
 
@@ -162,12 +165,13 @@ public final class Cleaner {
         return new Step.OnLoop(log::completeSwap);
     }
 
-    private Step checkpointProgress(CleaningResult result) {
+    private Step checkpointProgress(CleaningResult result, long purgeDueMs) throws IOException {
+        log.horizons().save(result.cleanedEnd(), purgeDueMs);
         phase = () -> {
             partitionDir.checkpoints().write();
             return new Step.Done(result);
         };
-        return new Step.OnLoop(() -> log.onCleanedTo(result.cleanedEnd()));
+        return new Step.OnLoop(() -> log.onCleanedTo(result.cleanedEnd(), purgeDueMs));
     }
 
     private Step abort() throws IOException {

@@ -71,7 +71,7 @@ final class FlushScheduler {
 
     /// Whether the last append is so long ago that the log is idle.
     boolean isIdle(LogConfig config) {
-        long idleNs = partitionDir.clock().monotonicNs() - segments.active().lastAppendNs();
+        long idleNs = partitionDir.clock().monotonicNs() - segments.active().lastWriteNs();
         return idleNs >= (config.durability() == Durability.FSYNC ? IDLE_NS : IDLE_PAGE_CACHE_NS);
     }
 

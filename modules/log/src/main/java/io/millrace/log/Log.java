@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import io.millrace.disk.StallDetector;
+import io.millrace.log.compaction.DeleteHorizons;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.producer.ProducerSnapshots;
 import io.millrace.log.producer.ProducerStateTable;
@@ -9,6 +10,7 @@ import io.millrace.logdir.GroupCommit;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.SegmentAge;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,6 +41,7 @@ public final class Log {
     private final EpochHistory epochs;
     private final LogStart logStart;
     private final Purges purges;
+    private final SegmentAges ages;
     private final LogTail tail;
     private final BackgroundSync backgroundSync;
     private final FlushScheduler flushScheduler;
@@ -75,7 +78,9 @@ public final class Log {
         this.backgroundSync = new BackgroundSync(partitionDir, recovered.recoveryPoint());
         this.flushScheduler = new FlushScheduler(components, backgroundSync);
         this.segmentReplacement = new SegmentReplacement(components);
-        this.cleanableLog = new CleanableLog(this, partitionDir, segmentReplacement);
+        var horizons = new DeleteHorizons(partitionDir);
+        this.ages = new SegmentAges(components, horizons);
+        this.cleanableLog = new CleanableLog(this, partitionDir, segmentReplacement, horizons);
         this.repairableLog = new RepairableLog(this, components, segmentReplacement);
         this.tierableLog = new TierableLog(this, components, tail);
         this.truncation = new LogTruncation(this, components, logStart, tail, flushScheduler, segmentReplacement);
@@ -162,6 +167,11 @@ public final class Log {
         return purges;
     }
 
+    /// How old the records are, for logs that copy them.
+    public SegmentAges ages() {
+        return ages;
+    }
+
     /// Up to where this log has been compacted, or copied from a log that was purged.
     public long compactedEnd() {
         return Math.max(purges.point().end(), partitionDir.checkpoints().firstDirtyOffset(name()));
@@ -181,10 +191,10 @@ public final class Log {
         lifecycle.ensureUsable();
         long first = endOffset();
         long nowNs = partitionDir.clock().monotonicNs();
-        roller.rollIfDue(batch, first, nowNs);
+        roller.rollIfDue(batch, first, null, nowNs);
         batch.setBaseOffsetAndEpoch(first, leaderEpoch);
         if (leaderEpoch > epochs.latest()) epochs.assign(leaderEpoch, first);
-        appendToTail(batch, nowNs);
+        appendToTail(batch, null, nowNs);
         return new OffsetRange(first, endOffset());
     }
 
@@ -192,7 +202,9 @@ public final class Log {
     /// verified the checksum. Offsets may be missing before the batch if the leader's log was compacted. The
     /// last batch of an epoch is never missing, so the next epoch begins right after it. Otherwise like
     /// [#append].
-    public void appendAsFollower(RecordBatch batch) throws IOException {
+    ///
+    /// @param age that of the batch in the leader's log; null if it counts as new
+    public void appendAsFollower(RecordBatch batch, @Nullable SegmentAge age) throws IOException {
         lifecycle.ensureUsable();
         long first = batch.baseOffset();
         if (first < endOffset()) {
@@ -200,16 +212,15 @@ public final class Log {
                     .formatted(first, partitionDir.name(), endOffset()));
         }
         long nowNs = partitionDir.clock().monotonicNs();
-        roller.rollIfDue(batch, first, nowNs);
+        roller.rollIfDue(batch, first, age, nowNs);
         int epoch = batch.partitionLeaderEpoch();
         if (epoch >= 0 && epoch != epochs.latest()) epochs.assign(epoch, endOffset());
-        appendToTail(batch, nowNs);
+        appendToTail(batch, age, nowNs);
     }
 
-    private void appendToTail(RecordBatch batch, long nowNs) throws IOException {
+    private void appendToTail(RecordBatch batch, @Nullable SegmentAge age, long nowNs) throws IOException {
         lifecycle.runOrFail(() -> {
-            segments.active().onAppend(nowNs);
-            segments.active().addBatch(batch);
+            ages.addToActiveSegment(batch, age, nowNs);
             var aborted = producers.onAppended(batch, nowNs);
             if (aborted != null) segments.active().transactionIndex().add(aborted);
         });
@@ -321,8 +332,7 @@ public final class Log {
         return retention.deleteBeforeStart();
     }
 
-    /// Rolls the active segment if its records have waited longer than the maximum compaction lag, even without
-    /// a new append.
+    /// See [LogRoller#rollIfOverdue].
     void rollIfOverdue() throws IOException {
         lifecycle.ensureUsable();
         roller.rollIfOverdue();

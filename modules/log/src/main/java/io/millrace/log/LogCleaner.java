@@ -82,7 +82,7 @@ public final class LogCleaner {
     }
 
     /// How much of `log` is not compacted yet; [CompactionBacklog#NONE] if it is not compacted, or corrupt.
-    /// Rolls the active segment first if its records have waited longer than the maximum compaction lag.
+    /// Rolls the active segment first if its records have waited too long.
     ///
     /// @param stableOffset the last stable offset: everything before is committed and belongs to no open
     ///                     transaction

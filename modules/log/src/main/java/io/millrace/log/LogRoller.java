@@ -3,9 +3,11 @@ package io.millrace.log;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.index.OffsetIndex;
 import io.millrace.log.segment.Segment;
+import io.millrace.model.SegmentAge;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Rolls a log: closes the active segment, and creates the next one at the log end offset. Belongs to the log's
 /// loop.
@@ -30,12 +32,13 @@ final class LogRoller {
     /// `segment.index.bytes` or the largest offset delta.
     ///
     /// @param baseOffset the offset that the batch will get
+    /// @param age        that of a copied batch; null if it is new
     /// @param nowNs      on the monotonic clock
-    void rollIfDue(RecordBatch batch, long baseOffset, long nowNs) throws IOException {
-        if (isDue(components.segments().active(), batch, baseOffset, nowNs)) roll();
+    void rollIfDue(RecordBatch batch, long baseOffset, @Nullable SegmentAge age, long nowNs) throws IOException {
+        if (isDue(components.segments().active(), batch, baseOffset, age, nowNs)) roll();
     }
 
-    private boolean isDue(Segment active, RecordBatch batch, long baseOffset, long nowNs) {
+    private boolean isDue(Segment active, RecordBatch batch, long baseOffset, @Nullable SegmentAge age, long nowNs) {
         var config = log.config();
         if (active.sizeBytes() == 0) return false;
         long sizeBytes = (long) active.sizeBytes() + batch.sizeBytes();
@@ -45,6 +48,8 @@ final class LogRoller {
         if (batch.isMarker() && !batch.hasProducerId()) return false;
         if (sizeBytes > config.segmentBytes()) return true;
         if (active.offsetIndexBytes() + OffsetIndex.ENTRY_BYTES > config.segmentIndexBytes()) return true;
+        // The source has applied segment.ms. In one segment, its older records would be kept as long as the newer.
+        if (age != null) return active.baseOffset() < age.offsets().first();
         long ageMs = TimeUnit.NANOSECONDS.toMillis(nowNs - active.firstAppendNs());
         return ageMs >= config.segmentMs() - jitterMs(active, config);
     }
@@ -57,13 +62,15 @@ final class LogRoller {
         return Math.floorMod(31L * log.name().hashCode() + active.baseOffset() * GOLDEN_RATIO, maxMs + 1);
     }
 
-    /// Rolls the active segment when it has reached `max.compaction.lag.ms`, even if nothing is appended.
+    /// Rolls the active segment of a compacted log although nothing is appended, since only closed segments are
+    /// compacted: when it has reached `max.compaction.lag.ms`, or the log is idle.
     void rollIfOverdue() throws IOException {
         var active = components.segments().active();
         var compaction = log.config().compaction();
         if (!compaction.isEnabled() || active.sizeBytes() == 0) return;
-        long ageNs = components.partitionDir().clock().monotonicNs() - active.firstAppendNs();
-        if (TimeUnit.NANOSECONDS.toMillis(ageNs) > compaction.maxLagMs()) roll();
+        long nowNs = components.partitionDir().clock().monotonicNs();
+        long ageMs = TimeUnit.NANOSECONDS.toMillis(nowNs - active.firstAppendNs());
+        if (ageMs > compaction.maxLagMs() || log.cleanableLog().isIdle()) roll();
     }
 
     /// See [Log#roll].

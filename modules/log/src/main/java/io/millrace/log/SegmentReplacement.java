@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.log.compaction.CleaningPlan;
 import io.millrace.log.compaction.CompactionBacklog;
+import io.millrace.log.compaction.DeleteHorizons;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.producer.ProducerStateTable;
 import io.millrace.log.segment.ClosedSegment;
@@ -69,7 +70,7 @@ final class SegmentReplacement {
     }
 
     /// Starts a compaction; empty when there is nothing to compact, or another one is in progress.
-    Optional<CleaningPlan> startCompaction(LogConfig config, long startOffset, long safeEnd) {
+    Optional<CleaningPlan> startCompaction(LogConfig config, long startOffset, long safeEnd, DeleteHorizons horizons) {
         var backlog = backlog(config, startOffset, safeEnd);
         var old = new ArrayList<ClosedSegment>();
         var following = new ArrayList<ClosedSegment>();
@@ -80,7 +81,10 @@ final class SegmentReplacement {
             if (segment.sizeBytes() == 0) continue;
             (segment.endOffset() <= backlog.end() ? old : following).add(segment.toClosedSegment());
         }
-        if (old.isEmpty() || old.getLast().endOffset() <= backlog.firstDirtyOffset()) return Optional.empty();
+        if (old.isEmpty()) return Optional.empty();
+        long end = old.getLast().endOffset();
+        long minEnd = backlog.firstDirtyOffset() + (horizons.isPurgeDue() ? 0 : 1);
+        if (end < minEnd) return Optional.empty();
         synchronized (lock) {
             if (isInProgress) return Optional.empty();
             isInProgress = true;
@@ -91,7 +95,8 @@ final class SegmentReplacement {
                 backlog.firstDirtyOffset(),
                 config,
                 producerStates.retriableBatches(),
-                epochs.startOffsets()));
+                epochs.startOffsets(),
+                horizons.takeCopied(end)));
     }
 
     /// Whether a compaction is in progress and was not cancelled. Any thread.

@@ -19,6 +19,7 @@
 /// - [FlushScheduler], [BackgroundSync]: flushing in the background, and the recovery point
 /// - [EpochHistory], [EpochEnd]: leader epochs
 /// - [LogCleaner], [Cleaner], [BackgroundSteps]: running compactions, one at a time
+/// - [SegmentAges]: how old records are, for logs that copy them
 /// - [Purges]: up to where tombstones and transaction markers may be missing
 /// - [CleanableLog], [RepairableLog], [SegmentReplacement]: putting rewritten segments into the log
 /// - [TierableLog], [SegmentSpan]: what tiered storage needs to copy batches, and to let segments go

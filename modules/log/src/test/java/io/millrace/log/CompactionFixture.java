@@ -125,6 +125,22 @@ public final class CompactionFixture {
         rig.work.runEverything();
     }
 
+    /// Lets time pass, and then compacts as often as the scheduler of a node would.
+    ///
+    /// @return the number of compactions
+    int cleanIfDueAfter(long ms) throws IOException {
+        rig.clock.advance(ms);
+        int count = 0;
+        for (int check = 0; check < 4; check++) {
+            if (rig.logDirectory().cleaner().backlog(rig.log(), Long.MAX_VALUE).isDue()) {
+                clean();
+                count++;
+            }
+            rig.work.runEverything();
+        }
+        return count;
+    }
+
     /// Compacts all closed segments. Returns when the compaction has ended.
     public CleaningResult clean() throws IOException {
         return clean(Long.MAX_VALUE, LIMITS);

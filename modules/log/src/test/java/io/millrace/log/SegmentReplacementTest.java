@@ -487,7 +487,7 @@ class SegmentReplacementTest {
         assertEquals(List.of("1:-", "3:-", "5:a=4"), log.records());
 
         var copy = new CompactionFixture();
-        for (var batch : log.batches()) copy.rig.log().appendAsFollower(batch);
+        for (var batch : log.batches()) copy.rig.log().appendAsFollower(batch, null);
         copy.rig.log().write();
         copy.rig.work.runEverything();
         assertEpochsEnd(copy.rig.log());

@@ -24,6 +24,7 @@ public final class LogFileNames {
 
     public static final String LEADER_EPOCH_CHECKPOINT = "leader-epoch-checkpoint";
     public static final String APPEND_TIME_CHECKPOINT = "append-time-checkpoint";
+    public static final String DELETE_HORIZON_CHECKPOINT = "delete-horizon-checkpoint";
     public static final String PARTITION_METADATA = "partition.metadata";
 
     private static final int OFFSET_DIGITS = 20;

@@ -70,7 +70,8 @@ public final class CompactionScheduler {
                 .filter(this::isInDirectory)
                 .map(partition -> new Candidate(
                         shard, partition.id(), partition.maintenance().compactionBacklog(directory.cleaner())))
-                .filter(candidate -> candidate.backlog().dirtyBytes() > 0)
+                .filter(candidate -> candidate.backlog().dirtyBytes() > 0
+                        || candidate.backlog().isDue())
                 .reduce(CompactionScheduler::dirtier);
     }
 

@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.log.Log;
 import io.millrace.model.PartitionId;
 import io.millrace.model.PurgePoint;
+import io.millrace.model.SegmentAge;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.rpc.DurableOffset;
@@ -176,7 +177,7 @@ final class FollowerState {
         if (needsSpace && !partition.takesRecords()) return new Action.Backoff(log.refusalReason());
         failures = 0;
         long previousEnd = log.endOffset();
-        var failure = append(fetched.records());
+        var failure = append(fetched.records(), fetched.age());
         if (failure != null) return failure;
         backlog.onFetched(
                 leaderHighWatermark,
@@ -264,7 +265,7 @@ final class FollowerState {
     /// again.
     ///
     /// @return what has to be done before the rest can be appended; null when everything has been
-    private @Nullable Action append(ByteBuffer bytes) throws IOException {
+    private @Nullable Action append(ByteBuffer bytes, @Nullable SegmentAge age) throws IOException {
         int position = bytes.position();
         incompleteBatchBytes = 0;
         while (bytes.limit() - position >= RecordBatch.HEADER_BYTES) {
@@ -280,7 +281,7 @@ final class FollowerState {
             if (batch.endOffset() > log.endOffset()) {
                 if (batch.baseOffset() < log.endOffset()) return onBatchAcrossEnd(batch);
                 if (!hasValidEpoch(batch)) return invalidBatch("after epoch %d comes %s".formatted(lastEpoch(), batch));
-                log.appendAsFollower(batch);
+                log.appendAsFollower(batch, age);
             }
             position += size;
         }

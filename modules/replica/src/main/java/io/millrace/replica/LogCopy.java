@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.log.Log;
 import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogReadResult;
+import io.millrace.model.SegmentAge;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
@@ -86,7 +87,7 @@ final class LogCopy {
                 try {
                     var records = slice.fileSlice().readFully();
                     int bytes = records.remaining();
-                    append(records);
+                    append(records, source.ages().at(slice.firstOffset()));
                     yield new Step.Copied(bytes);
                 } finally {
                     slice.fileSlice().release();
@@ -117,7 +118,7 @@ final class LogCopy {
     /// Appends records of the source. The last batch may be incomplete, and is read again.
     ///
     /// @throws IOException also when the source has corrupt records
-    private void append(ByteBuffer bytes) throws IOException {
+    private void append(ByteBuffer bytes, SegmentAge age) throws IOException {
         int position = bytes.position();
         while (bytes.limit() - position >= RecordBatch.HEADER_BYTES) {
             var batch = new RecordBatch(bytes, position);
@@ -125,7 +126,7 @@ final class LogCopy {
             if (size < RecordBatch.HEADER_BYTES || bytes.limit() - position < size) break;
             var invalid = BatchParser.validateStored(batch);
             if (!invalid.isEmpty()) throw new IOException("%s has an invalid batch: %s".formatted(source, invalid));
-            if (batch.baseOffset() >= copy.endOffset()) copy.appendAsFollower(batch);
+            if (batch.baseOffset() >= copy.endOffset()) copy.appendAsFollower(batch, age);
             position += size;
         }
         copy.write();

@@ -49,7 +49,7 @@ public final class MirrorLog {
             for (var batch : batches) {
                 if (batch.partitionLeaderEpoch() >= partition.leadership().epoch())
                     throw new BrokenInvariantException("%s is not older than %s".formatted(batch, partition.state()));
-                log.appendAsFollower(batch);
+                log.appendAsFollower(batch, null);
                 onAccepted(batch);
                 partition.metrics().countBytesIn(batch.sizeBytes());
                 bytes += batch.sizeBytes();

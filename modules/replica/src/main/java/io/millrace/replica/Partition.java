@@ -443,7 +443,7 @@ public final class Partition {
         return log.durableEnd();
     }
 
-    /// When the last batch was appended on this node, on the monotonic clock; see [Log#lastAppendNs].
+    /// When the last batch was appended, on the monotonic clock; see [Log#lastAppendNs].
     public long lastAppendNs() {
         return log.lastAppendNs();
     }

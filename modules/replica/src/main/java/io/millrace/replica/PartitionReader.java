@@ -157,7 +157,8 @@ public final class PartitionReader {
                 partition.lastStableOffset(),
                 startOffset(reader),
                 isReadCommitted(reader) ? List.of() : null,
-                purgePoint());
+                purgePoint(),
+                null);
     }
 
     /// The leader epoch of the record at `offset`, -1 if it is unknown.
@@ -253,8 +254,11 @@ public final class PartitionReader {
                 highWatermark == UNKNOWN_HIGH_WATERMARK ? UNKNOWN_HIGH_WATERMARK : partition.lastStableOffset();
         List<AbortedTransaction> aborted = null;
         if (isReadCommitted(reader)) aborted = slice == null ? List.of() : slice.abortedTransactions();
+        var age = slice != null && reader instanceof ReadContext.Follower
+                ? log.ages().at(slice.firstOffset())
+                : null;
         return new ReadResult.Records(
-                slice, highWatermark, lastStableOffset, startOffset(reader), aborted, purgePoint());
+                slice, highWatermark, lastStableOffset, startOffset(reader), aborted, purgePoint(), age);
     }
 
     /// Followers delete what this log has deleted. For other readers the partition begins in the store.

@@ -135,7 +135,8 @@ final class PushReceiver implements ReplicationStream.Listener {
                 -1,
                 Objects.requireNonNullElse(pushed.records(), NO_RECORDS),
                 null,
-                pushed.purgePoint());
+                pushed.purgePoint(),
+                null);
         var action = follower.onFetched(fetched, MAX_PARTITION_BYTES);
         if (action instanceof Action.Continue && follower.partition().logEndOffset() == pushed.endOffset())
             reportProgress(follower);

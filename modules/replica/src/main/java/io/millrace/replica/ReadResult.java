@@ -6,6 +6,7 @@ import io.millrace.log.read.ColdLookup;
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
 import io.millrace.model.PurgePoint;
+import io.millrace.model.SegmentAge;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,13 +32,15 @@ public sealed interface ReadResult {
     /// @param aborted          the aborted transactions with records in `slice`, for `read_committed` consumers;
     ///                         null for other readers
     /// @param purgePoint       that of the log when the records were read
+    /// @param age              that of `slice`, for followers; otherwise null
     record Records(
             @Nullable LogSlice slice,
             long highWatermark,
             long lastStableOffset,
             long logStartOffset,
             @Nullable List<AbortedTransaction> aborted,
-            PurgePoint purgePoint)
+            PurgePoint purgePoint,
+            @Nullable SegmentAge age)
             implements Done {
 
         /// The same result without records.
@@ -48,7 +51,8 @@ public sealed interface ReadResult {
                     lastStableOffset,
                     logStartOffset,
                     aborted == null ? null : List.of(),
-                    purgePoint);
+                    purgePoint,
+                    null);
         }
 
         @Override

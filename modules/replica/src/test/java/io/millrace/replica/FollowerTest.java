@@ -284,7 +284,8 @@ class FollowerTest extends ReplicationTest {
                 -1,
                 NOTHING,
                 producerSnapshot(7, 41, 59),
-                PurgePoint.NONE));
+                PurgePoint.NONE,
+                null));
         fixture.runUntilIdle();
         assertEquals(60, partition().logStartOffset());
         assertEquals(7, partition().producers().getFirst().producerId());

@@ -42,7 +42,7 @@ class PurgedLeaderTest extends ReplicationTest {
 
     private void fetched(ByteBuffer records, long start, PurgePoint point) {
         peers.respondToFetch(
-                new FetchedPartition(ORDERS, Errors.NONE, LEADER_END, start, -1, -1, records, null, point));
+                new FetchedPartition(ORDERS, Errors.NONE, LEADER_END, start, -1, -1, records, null, point, null));
         fixture.runUntilIdle();
         fixture.loop.advanceTime(100);
         fixture.runUntilIdle();

@@ -262,7 +262,7 @@ final class ReplicaFixture implements AutoCloseable {
     /// Releases the records of a result that is not needed.
     static void release(ReadResult result) {
         switch (result) {
-            case ReadResult.Records(var slice, var _, var _, var _, var _, var _)
+            case ReadResult.Records(var slice, var _, var _, var _, var _, var _, var _)
             when slice != null -> slice.fileSlice().release();
             case ReadResult.Load load -> load.release();
             case ReadResult.Done _ -> {}

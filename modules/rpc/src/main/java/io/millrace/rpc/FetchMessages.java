@@ -68,7 +68,8 @@ final class FetchMessages {
                 partition.divergingEpoch().endOffset(),
                 partition.records() instanceof MemoryRecords records ? records.buffer() : NO_RECORDS,
                 ProducerSnapshotField.read(partition),
-                PurgePointField.read(partition));
+                PurgePointField.read(partition),
+                SegmentAgeField.read(partition));
     }
 
     private static List<FetchTopic> topics(Collection<FetchPosition> positions) {

@@ -2,6 +2,7 @@ package io.millrace.rpc;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.PurgePoint;
+import io.millrace.model.SegmentAge;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param producerSnapshot the state of the producers at `logStartOffset` if the offset was out of range; null
 ///                       when it is unknown
 /// @param purgePoint that of the leader's log when the records were read
+/// @param age that of the records; null if they are new, or the leader does not say
 public record FetchedPartition(
         PartitionId partition,
         Errors code,
@@ -27,7 +29,8 @@ public record FetchedPartition(
         long divergingEnd,
         ByteBuffer records,
         @Nullable ByteBuffer producerSnapshot,
-        PurgePoint purgePoint) {
+        PurgePoint purgePoint,
+        @Nullable SegmentAge age) {
 
     public FetchedPartition(
             PartitionId partition,
@@ -46,6 +49,7 @@ public record FetchedPartition(
                 divergingEnd,
                 records,
                 null,
-                PurgePoint.NONE);
+                PurgePoint.NONE,
+                null);
     }
 }

@@ -21,7 +21,7 @@
 ///   [UserRequest]
 /// - Kafka requests to other brokers: [BrokerClient], [RemoteBrokerClient]
 /// - Replication: [LeaderEndpoint], [RemoteLeaderEndpoint], [FetchPosition], [FetchResult], [FetchedPartition],
-///   [DurableOffset], [ProducerSnapshotField], [PurgePointField]
+///   [DurableOffset], [ProducerSnapshotField], [PurgePointField], [SegmentAgeField]
 /// - Pushed replication: [ReplicationStream], [RemoteReplicationStream], [PushMessage], [PushedPartition],
 ///   [StreamReport], [PushListener]
 ///

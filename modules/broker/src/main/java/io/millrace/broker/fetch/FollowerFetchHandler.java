@@ -13,6 +13,7 @@ import io.millrace.rpc.DurableOffsetsMessage;
 import io.millrace.rpc.ProducerSnapshotField;
 import io.millrace.rpc.PurgePointField;
 import io.millrace.rpc.RpcCaller;
+import io.millrace.rpc.SegmentAgeField;
 import io.millrace.wire.ZeroCopyRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -96,8 +97,16 @@ final class FollowerFetchHandler {
     private static PartitionData partitionData(RequestContext context, Outcome outcome) {
         var response = new PartitionData().setAbortedTransactions(null).setRecords(MemoryRecords.EMPTY);
         return switch (outcome.result()) {
-            case ReadResult.Records(var slice, long highWatermark, var _, long start, var _, var purgePoint) -> {
+            case ReadResult.Records(
+                    var slice,
+                    long highWatermark,
+                    var _,
+                    long start,
+                    var _,
+                    var purgePoint,
+                    var age) -> {
                 PurgePointField.add(response, purgePoint);
+                if (age != null) SegmentAgeField.add(response, age);
                 if (slice != null) {
                     response.setRecords(new ZeroCopyRecords(slice.fileSlice().remainingBytes(), slice.fileSlice()));
                 }

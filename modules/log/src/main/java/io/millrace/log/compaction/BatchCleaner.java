@@ -28,7 +28,8 @@ public final class BatchCleaner {
     /// @param firstDirtyOffset the batches before it were compacted by an earlier cleaner with the same clock
     public BatchCleaner(
             LogConfig config, long firstDirtyOffset, OffsetMap keys, RecordReader reader, BatchFilter filter) {
-        this.plan = new CleaningPlan(List.of(), List.of(), firstDirtyOffset, config, Map.of(), Set.of());
+        this.plan = new CleaningPlan(
+                List.of(), List.of(), firstDirtyOffset, config, Map.of(), Set.of(), CopiedHorizons.NONE);
         this.keys = keys;
         this.reader = reader;
         this.filter = filter;

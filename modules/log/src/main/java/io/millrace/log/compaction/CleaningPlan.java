@@ -15,13 +15,15 @@ import java.util.Set;
 /// @param firstDirtyOffset the first offset that is not compacted yet
 /// @param retriableBatches for each known idempotent producer, the batches that it may still retry
 /// @param epochStartOffsets the start offset of each leader epoch
+/// @param copiedHorizons the delete horizons of other logs that can be translated
 public record CleaningPlan(
         List<ClosedSegment> segments,
         List<ClosedSegment> followingSegments,
         long firstDirtyOffset,
         LogConfig config,
         Map<Long, RetriableBatches> retriableBatches,
-        Set<Long> epochStartOffsets) {
+        Set<Long> epochStartOffsets,
+        CopiedHorizons copiedHorizons) {
 
     /// The batches that a producer may retry.
     ///

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - A record is kept if no later record has its key. A record without a key is removed.
 /// - A tombstone (a record without a value) is kept like any other until the delete horizon has passed, which
-///   its batch gets when this log first compacts it. A horizon that was copied from another replica is replaced: it
-///   is by another clock, and readers here may just have read the record that the tombstone deletes.
+///   its batch gets when this log first compacts it. A horizon that was copied from another replica is translated to
+///   the clock of this log. It begins anew if its clock is unknown, or if readers here may just have read a record
+///   that such a tombstone deletes.
 /// - An addressed record counts as the record that it carries, but never replaces an earlier record of its key.
 /// - Records of aborted transactions are removed. A transaction's marker is kept as long as any batch of the
 ///   transaction existed when this compaction began. After that it gets a delete horizon, and is removed once
@@ -59,6 +60,9 @@ public final class CleaningRules {
     private static final Verdict EMPTIED = new Verdict.Emptied();
     private static final Verdict DROPPED = new Verdict.Dropped();
 
+    /// After this time, a compaction tries again to remove what `maxPurgedEnd` has held.
+    private static final long HELD_RETRY_MS = 60_000;
+
     private final CleaningPlan plan;
     private final OffsetMap offsetMap;
     private final long cleanedEnd;
@@ -71,6 +75,12 @@ public final class CleaningRules {
 
     private long keylessRecords;
     private long purgedEnd;
+    private CopiedHorizons copiedHorizons;
+
+    /// The first and the last time at which a tombstone or marker that is kept can be removed.
+    private long firstExpiryMs = Long.MAX_VALUE;
+
+    private long lastExpiryMs;
 
     /// @param offsetMap the last offset before `cleanedEnd` of every key in the part that was not compacted
     ///                  before
@@ -88,6 +98,7 @@ public final class CleaningRules {
         this.maxPurgedEnd = maxPurgedEnd;
         this.nowMs = nowMs;
         this.reader = reader;
+        this.copiedHorizons = plan.copiedHorizons();
     }
 
     /// Decides what to do with `batch`, which is a marker or has its records available.
@@ -123,6 +134,7 @@ public final class CleaningRules {
             purgedEnd = batch.endOffset();
             return emptiedOrDropped(batch, endsSegment);
         }
+        noteExpiry(batch, newDeleteHorizonMs());
         if (hasOwnHorizon(batch)) return UNCHANGED;
         var kept = new BitSet();
         kept.set(0);
@@ -141,9 +153,11 @@ public final class CleaningRules {
         var selection = new RecordSelection(batch);
         reader.read(batch, record -> selection.accept(batch.isAddressed() ? AddressedRecords.content(record) : record));
         boolean needsHorizon = selection.hasTombstone && !hasOwnHorizon(batch);
+        long newHorizonMs = Math.min(newDeleteHorizonMs(), copiedHorizons.translatedMs(batch));
+        if (selection.hasTombstone) noteExpiry(batch, newHorizonMs);
         if (selection.kept.isEmpty()) return emptiedOrDropped(batch, endsSegment);
         if (selection.kept.cardinality() == selection.recordCount && !needsHorizon) return UNCHANGED;
-        if (needsHorizon) return new Verdict.Filtered(selection.kept, newDeleteHorizonMs());
+        if (needsHorizon) return new Verdict.Filtered(selection.kept, newHorizonMs);
         return new Verdict.Filtered(
                 selection.kept, batch.hasDeleteHorizon() ? batch.deleteHorizonMs() : BatchFilter.NO_DELETE_HORIZON);
     }
@@ -174,7 +188,11 @@ public final class CleaningRules {
                 keylessRecords++;
                 return false;
             }
-            if (record.offset() < offsetMap.lastOffset(key)) return false;
+            long lastOffset = offsetMap.lastOffset(key);
+            if (record.offset() < lastOffset) {
+                if (copiedHorizons.covers(lastOffset)) copiedHorizons = CopiedHorizons.NONE;
+                return false;
+            }
             if (record.value() != null || keepsTombstones) return true;
             purgedEnd = record.offset() + 1;
             return false;
@@ -204,6 +222,20 @@ public final class CleaningRules {
     private long newDeleteHorizonMs() {
         long horizonMs = nowMs + plan.config().compaction().deleteRetentionMs();
         return horizonMs < nowMs ? Long.MAX_VALUE : horizonMs;
+    }
+
+    private void noteExpiry(RecordBatch batch, long newHorizonMs) {
+        long expiryMs = newHorizonMs;
+        if (hasOwnHorizon(batch))
+            expiryMs = batch.deleteHorizonMs() > nowMs ? batch.deleteHorizonMs() : nowMs + HELD_RETRY_MS;
+        firstExpiryMs = Math.min(firstExpiryMs, expiryMs);
+        lastExpiryMs = Math.max(lastExpiryMs, expiryMs);
+    }
+
+    /// When the log needs a compaction for the tombstones and markers that were kept; `Long.MAX_VALUE` if never.
+    /// Each compaction reads the whole log, so it waits for all that expire within `delete.retention.ms`.
+    public long purgeDueMs() {
+        return Math.max(firstExpiryMs, Math.min(lastExpiryMs, newDeleteHorizonMs()));
     }
 
     /// One past the last tombstone or marker that was removed because its horizon had passed; 0 if there is none.

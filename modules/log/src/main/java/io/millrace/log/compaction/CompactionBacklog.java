@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /// @param end              a compaction could get up to this offset
 /// @param cleanBytes       size of the segments before `firstDirtyOffset`
 /// @param dirtyBytes       size of the segments from `firstDirtyOffset` to `end`
-/// @param isDue            whether the dirty share is large enough, or a dirty segment too old to wait
+/// @param isDue            whether the dirty share is large enough, or records are too old to wait
 public record CompactionBacklog(long firstDirtyOffset, long end, long cleanBytes, long dirtyBytes, boolean isDue) {
 
     /// The backlog of a log that is not compacted.
@@ -23,6 +23,11 @@ public record CompactionBacklog(long firstDirtyOffset, long end, long cleanBytes
     /// The dirty share of the log, between 0 and 1.
     public double ratio() {
         return dirtyBytes == 0 ? 0 : (double) dirtyBytes / (double) (cleanBytes + dirtyBytes);
+    }
+
+    /// The same backlog, due whatever its size.
+    public CompactionBacklog asDue() {
+        return new CompactionBacklog(firstDirtyOffset, end, cleanBytes, dirtyBytes, true);
     }
 
     /// @param segments         the segments of the log, oldest first; the last is the active one

@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /// The times of the first and the last append to each segment of a log. They are saved in
 /// `append-time-checkpoint` in the partition directory, so that a segment's age survives a restart. The file has
-/// a line for each segment: base offset, size, and both times on the `UptimeClock`.
+/// a line for each segment: base offset, size, and both times on the `UptimeClock`. They are negative for
+/// copied records that are older than the log directory.
 ///
 /// A line is valid only if the segment still has exactly that size. If the segment was appended to since, or
 /// became shorter in a crash, it counts as appended to just now. So does every segment when the file is missing
@@ -51,13 +52,13 @@ public final class AppendTimes {
             for (var fields : ChecksummedCheckpointFile.read(partitionDir.disk(), file, 4)) {
                 var line = new Line(
                         Math.toIntExact(CheckpointFile.parseNumber(file, fields[1])),
-                        CheckpointFile.parseNumber(file, fields[2]),
-                        CheckpointFile.parseNumber(file, fields[3]));
+                        Long.parseLong(fields[2]),
+                        Long.parseLong(fields[3]));
                 lines.put(CheckpointFile.parseNumber(file, fields[0]), line);
             }
         } catch (TransientDiskException e) {
             throw e;
-        } catch (IOException | ArithmeticException e) {
+        } catch (IOException | ArithmeticException | NumberFormatException e) {
             LOG.warn("{} cannot be read: its segments count as appended to just now", file, e);
             lines.clear();
         }
@@ -146,8 +147,8 @@ public final class AppendTimes {
         return segments.stream()
                 .map(segment -> segment.baseOffset()
                         + " " + segment.sizeBytes()
-                        + " " + Math.max(0, uptimeClock.uptimeMsAt(segment.firstAppendNs()))
-                        + " " + Math.max(0, uptimeClock.uptimeMsAt(segment.lastAppendNs())))
+                        + " " + uptimeClock.uptimeMsAt(segment.firstAppendNs())
+                        + " " + uptimeClock.uptimeMsAt(segment.lastAppendNs()))
                 .toList();
     }
 

@@ -53,6 +53,7 @@ public final class Segment {
     private long maxTimestampOffset;
     private long firstAppendNs;
     private long lastAppendNs;
+    private long lastWriteNs;
 
     private Segment(Disk disk, Path dir, long baseOffset, int indexIntervalBytes, int offsetEntries, int timeEntries) {
         this.disk = disk;
@@ -71,8 +72,7 @@ public final class Segment {
     public static Segment create(Disk disk, Path dir, long baseOffset, int indexIntervalBytes, long nowNs)
             throws IOException {
         var segment = new Segment(disk, dir, baseOffset, indexIntervalBytes, 0, 0);
-        segment.onAppend(nowNs);
-        segment.firstAppendNs = nowNs;
+        segment.onAppend(nowNs, nowNs, nowNs);
         segment.openForAppends();
         try {
             segment.files.openFile().file().truncate(0);
@@ -376,9 +376,11 @@ public final class Segment {
                 this, files.recordFile(), baseOffset, endOffset, sizeBytes, firstAppendNs, lastAppendNs);
     }
 
-    public void onAppend(long nowNs) {
-        if (sizeBytes == 0) firstAppendNs = nowNs;
-        lastAppendNs = nowNs;
+    /// A batch is about to be added that was first appended, here or to another replica, between two times.
+    public void onAppend(long earliestNs, long latestNs, long nowNs) {
+        if (sizeBytes == 0) firstAppendNs = earliestNs;
+        if (sizeBytes == 0 || latestNs - lastAppendNs > 0) lastAppendNs = latestNs;
+        lastWriteNs = nowNs;
         freshBytes.onAppend(sizeBytes, nowNs);
         unevictedBytes.onAppend(sizeBytes, nowNs);
     }
@@ -396,6 +398,7 @@ public final class Segment {
     public void setAppendTimes(long firstNs, long lastNs) {
         firstAppendNs = firstNs;
         lastAppendNs = lastNs;
+        lastWriteNs = lastNs;
     }
 
     /// Its last records are missing: extends it to `end`, where the next segment begins.
@@ -429,6 +432,11 @@ public final class Segment {
 
     public long lastAppendNs() {
         return lastAppendNs;
+    }
+
+    /// Later than [#lastAppendNs] if old records were copied.
+    public long lastWriteNs() {
+        return lastWriteNs;
     }
 
     @Override

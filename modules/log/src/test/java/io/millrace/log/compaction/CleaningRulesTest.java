@@ -19,7 +19,8 @@ class CleaningRulesTest {
     /// transaction would become visible.
     @Test
     void aMarkerIsKeptWhileTheOutcomeOfItsTransactionIsUnknown() throws Exception {
-        var plan = new CleaningPlan(List.of(), List.of(), 0, LogFixture.config(), Map.of(), Set.of());
+        var plan =
+                new CleaningPlan(List.of(), List.of(), 0, LogFixture.config(), Map.of(), Set.of(), CopiedHorizons.NONE);
         var map = new OffsetMap(1 << 10, 0.9, 10);
         var rules = new CleaningRules(plan, map, Long.MAX_VALUE, Long.MAX_VALUE, 0, CompactionFixture.READER);
         var records = CompactionFixture.batch(CompactionFixture.Form.transactional(PRODUCER, 0), 0, "key=value");

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /// expired. It only counts time that the nodes have observed, so a wrong wall clock expires nothing.
 ///
 /// The records of the partition have timestamps of this clock. When a coordinator is loaded, the clock continues
-/// from the timestamp of the last record, plus the time that has passed on this node since that record was
+/// from the timestamp of the last record, plus the time that has passed since that record was
 /// appended (`UptimeClock`). From then on it advances with the monotonic clock. So it runs on over restarts and
 /// changes of the leader. It stands still while all replicas are down, and what expires is kept for longer then.
 /// Only in an empty partition does it begin with the wall clock.
@@ -35,7 +35,7 @@ final class CoordinatorClock {
 
     /// Starts the clock when the log has been replayed.
     ///
-    /// @param lastAppendNs when the last record was appended on this node, on the monotonic clock
+    /// @param lastAppendNs when the last record was appended, on the monotonic clock
     void start(long lastAppendNs) {
         startMs = lastTimestampMs == NO_TIME ? clock.wallMs() : lastTimestampMs;
         startNs = lastTimestampMs == NO_TIME ? clock.monotonicNs() : lastAppendNs;

@@ -113,7 +113,7 @@ final class CommittedRecords {
         if (partition == null) return offset;
         while (true) {
             switch (partition.read(reader, offset, 1 << 10, true)) {
-                case ReadResult.Records(var slice, long highWatermark, var _, var _, var _, var _) -> {
+                case ReadResult.Records(var slice, long highWatermark, var _, var _, var _, var _, var _) -> {
                     if (partition.isLeader()) checkHighWatermark(node, highWatermark);
                     if (slice == null) return offset;
                     try {

@@ -133,7 +133,7 @@ final class SimFetchSession {
             var result = partition.read(readContext(position), position.offset(), position.maxBytes(), true);
             partition.deletions().onReplicaLogStart(followerId, followerEpoch, position.logStartOffset());
             switch (result) {
-                case ReadResult.Records(var slice, long highWatermark, var _, long start, var _, var _) -> {
+                case ReadResult.Records(var slice, long highWatermark, var _, long start, var _, var _, var _) -> {
                     if (slice == null) return fetched(position, highWatermark, start, NO_RECORDS);
                     try {
                         return fetched(
@@ -184,7 +184,8 @@ final class SimFetchSession {
                 -1,
                 NO_RECORDS,
                 refused.producerSnapshot(),
-                PurgePoint.NONE);
+                PurgePoint.NONE,
+                null);
     }
 
     private static FetchedPartition fetched(
