@@ -266,7 +266,8 @@ public final class ServerSettings {
     public static final ConfigKey<Double> CLEANER_RATE = ConfigKey.ofDouble(
                     "log.cleaner.io.max.bytes.per.second", Double.MAX_VALUE)
             .allow(v -> v >= 1024, "1024 (1 KiB) or more bytes")
-            .doc("The maximum number of bytes that compaction reads per second. It works in steps of about 256 KiB and "
+            .doc("The maximum number of bytes that compaction reads from the disks per second. It works in steps of"
+                    + " about 256 KiB and "
                     + "pauses after each for at least as long as the step took. So even without this limit it uses at "
                     + "most half of a core or of the disk, and less when they are busy.")
             .differsFromKafka("with a lower limit, compaction would never finish");

@@ -58,9 +58,11 @@ public final class SettingRegistry {
     private static final Set<String> CLUSTER_WIDE =
             Set.of(TopicSettings.MIN_INSYNC_REPLICAS.name(), ServerSettings.LEADERSHIP_ALLOWED.name());
 
-    /// Settings about one node that the controller obeys, so they are only in the metadata log.
-    private static final Set<String> OF_ONE_NODE =
-            Set.of(ServerSettings.CORDONED_LOG_DIRS.name(), ServerSettings.REPLICAS_MOVE_TO.name());
+    /// Settings about one node that other nodes obey, so they are only in the metadata log.
+    private static final Set<String> OF_ONE_NODE = Set.of(
+            ServerSettings.CORDONED_LOG_DIRS.name(),
+            ServerSettings.REPLICAS_MOVE_TO.name(),
+            ServerSettings.LEADER_THROTTLED_RATE.name());
 
     private static final Map<Scope, Map<String, ConfigKey<?>>> KEYS = Map.of(
             Scope.SERVER, byName(ServerSettings.ALL),
@@ -194,8 +196,7 @@ public final class SettingRegistry {
         var names = new ArrayList<String>();
         names.add(ServerSettings.PRODUCER_EXPIRATION_MS.name());
         for (var key : TopicDefaults.ALL)
-            if (key.name().equals("log.durability") || KafkaSettingNames.SERVER_DYNAMIC.contains(key.name()))
-                names.add(key.name());
+            if (KafkaSettingNames.SERVER_DYNAMIC.contains(key.name())) names.add(key.name());
         for (var key : ServerSettings.ALL) {
             boolean isCompactionSetting = key.name().startsWith("log.cleaner.");
             if (isCompactionSetting && KafkaSettingNames.SERVER_DYNAMIC.contains(key.name())) names.add(key.name());
@@ -204,6 +205,7 @@ public final class SettingRegistry {
             if (key.name().startsWith("log.scrub.") || key.name().startsWith("cluster.balance")) names.add(key.name());
         }
         names.add(ServerSettings.LEADERSHIP_ALLOWED.name());
+        names.addAll(List.of("log.durability", "log.record.validation"));
         names.addAll(OF_ONE_NODE);
         names.add(TelemetrySettings.CLIENT_METRICS.name());
         names.add(SaslSettings.MECHANISMS.name());
@@ -212,7 +214,6 @@ public final class SettingRegistry {
         names.add(ServerSettings.MAX_CONNECTION_RATE.name());
         names.add(ServerSettings.CATCH_UP_RATE.name());
         names.add(ServerSettings.FOLLOWER_THROTTLED_RATE.name());
-        names.add(ServerSettings.LEADER_THROTTLED_RATE.name());
         return InsertionOrdered.copyOf(names);
     }
 }

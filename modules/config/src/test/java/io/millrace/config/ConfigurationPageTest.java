@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// Generates `docs/configuration.md` from the keys. If it is out of date, `mvn -pl :config -am test
@@ -41,9 +42,9 @@ class ConfigurationPageTest {
 
                 A server is configured by property files (`--config FILE`), `--set NAME=VALUE` and flags; later ones in
                 this list override earlier ones. Names are Kafka's where Kafka has the same setting. All other names of
-                Kafka 4.4 are accepted without effect and logged at startup; unknown names are rejected. Topic settings,
-                their server-wide defaults, and the settings for compaction and scrubbing can be changed at run time
-                through Kafka's admin API.
+                Kafka 4.4 are accepted without effect and logged at startup; unknown names are rejected. Settings of
+                topics and groups, and [some of the server](#changes-at-run-time), can be changed at run time through
+                Kafka's admin API.
 
                 Values can come from elsewhere, with Kafka's config providers for environment variables, files and
                 directories. A reference that cannot be replaced is an error:
@@ -68,6 +69,16 @@ class ConfigurationPageTest {
                 For `http.listen` alone, `http.insecure.ok=true` is enough.
 
                 """);
+        page.append("""
+                ## Changes at run time
+
+                `millrace config set NAME=VALUE --broker ID`, or `--broker default`, changes these without a restart: %s.
+
+                Other nodes must know the following, so they have no effect in the startup configuration: %s.
+
+                """.formatted(
+                serverSettings(SettingRegistry::isDynamic),
+                serverSettings(name -> SettingRegistry.findForServer(name) instanceof SettingRegistry.Accepted)));
         table(
                 page,
                 "Server-wide defaults of topic settings",
@@ -156,5 +167,13 @@ class ConfigurationPageTest {
                 .contains(text);
         if (unlimited) return "no limit";
         return "`" + text + "`";
+    }
+
+    private static String serverSettings(Predicate<String> isListed) {
+        return ServerSettings.ALL.stream()
+                .filter(key -> key.documentation().hasEffect() && isListed.test(key.name()))
+                .map(key -> "`" + key.name() + "`")
+                .sorted()
+                .collect(Collectors.joining(", "));
     }
 }

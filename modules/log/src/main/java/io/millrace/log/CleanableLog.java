@@ -29,9 +29,8 @@ final class CleanableLog {
     /// How much of the log is not compacted yet, counting only what lies before `stableOffset`.
     CompactionBacklog backlog(long stableOffset) {
         var backlog = segmentReplacement.backlog(log.config(), log.startOffset(), cleanableEnd(stableOffset));
-        // an idle log would never reach the minimum share; a share of 1 is never to be reached
-        boolean hasLastRecords =
-                backlog.dirtyBytes() > 0 && log.config().compaction().minDirtyRatio() < 1 && isIdle();
+        boolean hasLastRecords = isIdle()
+                && backlog.ratio() > log.config().compaction().whenIdle().minDirtyRatio();
         boolean hasExpired = backlog.cleanBytes() > 0 && horizons.isPurgeDue();
         return hasLastRecords || hasExpired ? backlog.asDue() : backlog;
     }

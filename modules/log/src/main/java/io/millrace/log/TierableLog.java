@@ -105,6 +105,11 @@ public final class TierableLog {
         return first;
     }
 
+    /// See [CleanableLog#isIdle].
+    public boolean isIdle() {
+        return log.cleanableLog().isIdle();
+    }
+
     /// See [Log#rollIfOverdue].
     public void rollIfOverdue() throws IOException {
         log.rollIfOverdue();

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /// No segment is deleted before the log directory was open for its retention time, regardless of clock changes,
@@ -211,5 +212,20 @@ class UptimeRetentionTest {
                         "seed %d, step %d: offset %d is gone after %d ms".formatted(seed, step, offset, ageMs));
             }
         }
+    }
+
+    @Test
+    void jitterRollsSegmentsEarlier() throws IOException {
+        var rig = new LogFixture("segment.ms", "1000", "segment.jitter.ms", "500");
+        var log = rig.open();
+        for (int i = 0; i < 100; i++) {
+            append(log, 0);
+            rig.clock.advance(100);
+        }
+        long segments = LongStream.range(0, 100)
+                .map(offset -> log.ages().at(offset).offsets().first())
+                .distinct()
+                .count();
+        assertTrue(segments > 10 && segments <= 20, segments + " segments");
     }
 }

@@ -37,6 +37,7 @@ import io.millrace.node.listener.AddressQuotas;
 import io.millrace.node.listener.KafkaListeners;
 import io.millrace.node.partition.BlockedLoops;
 import io.millrace.node.partition.BrokerRuntime;
+import io.millrace.node.partition.DecompressionLimit;
 import io.millrace.node.partition.LogDirUsage;
 import io.millrace.node.partition.PartitionTasks;
 import io.millrace.node.recovery.Generation;
@@ -251,7 +252,8 @@ final class NodeServer implements AutoCloseable {
         var configs = new EffectiveConfig(config.nodeId(), config.layers());
         ClusterMetrics.register(quorum, configs, config.nodeId(), metrics);
         progress.startStage("listeners");
-        var reader = new KafkaRecordReader(config.maxDecompressedBytes());
+        var reader =
+                new KafkaRecordReader(new DecompressionLimit(config.maxDecompressedBytes(), configs, quorum::image));
         var codecs = new BatchCodecs(
                 reader,
                 new KafkaBatchCompressor(reader),

@@ -98,6 +98,18 @@ class HeldTombstonesTest extends ReplicationTest {
         assertEquals(2, partition().reader().purgePoint().end(), "followers must still learn of the purge");
     }
 
+    @Test
+    void aMoveKeepsTheAgeOfTheRecords() {
+        long appendedNs = partition().lastAppendNs();
+        pass(60_000);
+        var target = otherLogDir();
+        assertEquals(Errors.NONE, fixture.shard.moveToLogDir(ReplicaFixture.ORDERS, 0, target));
+        for (int i = 0; i < 20; i++) pass(100);
+
+        assertEquals(target, partition().logDir());
+        assertEquals(appendedNs, partition().lastAppendNs());
+    }
+
     private Path otherLogDir() {
         return partition().logDir().equals(dir) ? dir.resolve(ReplicaFixture.SECOND) : dir;
     }

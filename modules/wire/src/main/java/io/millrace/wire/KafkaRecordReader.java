@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -18,17 +19,23 @@ import org.xerial.snappy.SnappyError;
 /// Reads the records of batches with kafka-clients' codecs: none, gzip, snappy, lz4, zstd.
 public final class KafkaRecordReader implements RecordReader {
 
-    private final int maxDecompressedBytes;
+    private final IntSupplier limit;
 
     /// @param maxDecompressedBytes the maximum decompressed size; larger batches are rejected
     public KafkaRecordReader(int maxDecompressedBytes) {
-        this.maxDecompressedBytes = maxDecompressedBytes;
+        this(() -> maxDecompressedBytes);
+    }
+
+    /// @param limit the maximum decompressed size; asked for each batch, on the thread that reads it
+    public KafkaRecordReader(IntSupplier limit) {
+        this.limit = limit;
     }
 
     @Override
     public void read(RecordBatch batch, Consumer<LogRecord> visitor) throws MalformedRecords {
+        int maxDecompressedBytes = limit.getAsInt();
         long decompressedBytes = 0;
-        try (var records = open(batch)) {
+        try (var records = open(batch, maxDecompressedBytes)) {
             while (hasNext(records, batch)) {
                 var record = next(records, batch);
                 decompressedBytes += record.sizeInBytes();
@@ -43,7 +50,7 @@ public final class KafkaRecordReader implements RecordReader {
         }
     }
 
-    private CloseableIterator<Record> open(RecordBatch batch) throws MalformedRecords {
+    private static CloseableIterator<Record> open(RecordBatch batch, int maxDecompressedBytes) throws MalformedRecords {
         if (batch.codec() == CompressionType.SNAPPY.id)
             SnappyCodec.checkSizes(batch.bytes().position(RecordBatch.HEADER_BYTES), maxDecompressedBytes);
         try {

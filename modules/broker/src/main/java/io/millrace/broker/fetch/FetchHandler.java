@@ -59,7 +59,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData, FetchRes
         int loops = shards.all().size();
         for (var _ : shards.all()) {
             sessionsByLoop.add(new FetchSessionCache(
-                    Math.max(1, limits.sessions() / loops),
+                    limits.sessions() == 0 ? 0 : Math.max(1, limits.sessions() / loops),
                     Math.max(1, limits.partitions() / loops),
                     new Random(random.nextLong())));
         }

@@ -54,6 +54,7 @@ class DelegationTokenHandlersTest {
 
     private final Quorum quorum = MemoryLog.quorum();
     private final Shard shard = TestRequests.shard(quorum.image());
+    private final Map<String, String> settings = new HashMap<>();
     private DelegationTokenHandlers handlers = handlers(DelegationTokenSecrets.of(new byte[] {1}));
     private final Map<Uuid, Acl> acls = new HashMap<>();
 
@@ -62,7 +63,7 @@ class DelegationTokenHandlersTest {
     private DelegationTokenHandlers handlers(DelegationTokenSecrets secrets) {
         return new DelegationTokenHandlers(
                 secrets,
-                TestRequests.configs(Map.of()),
+                TestRequests.configs(settings),
                 quorum,
                 new MetadataBarrier(quorum, new Shards(List.of(shard))),
                 Uuid::randomUuid);
@@ -242,5 +243,14 @@ class DelegationTokenHandlersTest {
         assertEquals(disabled, expiryError(ADA, secret));
         var described = handlers.describe(context(ADA, 3), new DescribeDelegationTokenRequestData());
         assertEquals(disabled.code(), described.value().errorCode());
+    }
+
+    @Test
+    void aTokenLivesAsLongAsTheSettingsSay() {
+        settings.putAll(Map.of("delegation.token.expiry.time.ms", "5000", "delegation.token.max.lifetime.ms", "9000"));
+        handlers = handlers(DelegationTokenSecrets.of(new byte[] {1}));
+        var token = create(ADA, 3, ofOwner(null));
+        assertEquals(5_000, token.expiryTimestampMs() - token.issueTimestampMs());
+        assertEquals(9_000, token.maxTimestampMs() - token.issueTimestampMs());
     }
 }

@@ -42,10 +42,11 @@ class TelemetryHandlersTest {
 
     private final BrokerFixture fixture;
     private final TelemetryHandlers handlers;
+    private ConfigValues settings = ConfigValues.EMPTY;
 
     TelemetryHandlersTest(@TempDir Path directory) throws IOException {
         fixture = new BrokerFixture(directory, 1);
-        handlers = new TelemetryHandlers(_ -> ConfigValues.EMPTY, fixture.clock, fixture.metrics, () -> INSTANCE);
+        handlers = new TelemetryHandlers(_ -> settings, fixture.clock, fixture.metrics, () -> INSTANCE);
     }
 
     @AfterEach
@@ -230,5 +231,14 @@ class TelemetryHandlersTest {
         assertEquals(
                 new OtlpReader.Result(List.of(), false),
                 OtlpReader.read(data.build().toByteArray(), ALL));
+    }
+
+    @Test
+    void noMoreSeriesAreStoredThanTheSettingAllows() {
+        settings = ConfigValues.of(Map.of("client.metrics.max.series", "2"));
+        var request = firstPush();
+        push(0, request.setMetrics(ByteBuffer.wrap(message(2, 1))));
+        push(1_000, request.setMetrics(ByteBuffer.wrap(message(3, 1))));
+        assertEquals(1, fixture.metrics.value("millrace_client_metrics_pushes_total", "result", "stored"));
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.link.admin;
 
-import io.millrace.config.ConfigValues;
 import io.millrace.config.TopicSettings;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.PartitionAddress;
@@ -10,7 +9,6 @@ import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.Reply;
 import io.millrace.link.mirror.BatchIdentity;
 import io.millrace.link.mirror.Fillers;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
@@ -46,7 +44,7 @@ final class Verification {
         this.source = source;
         this.mirror = mirror;
         this.here = PartitionAddress.of(mirror.topic(), partition);
-        this.isCompacted = ConfigValues.of(cluster.image().config(ConfigResource.topic(mirror.name())))
+        this.isCompacted = cluster.topicValues(mirror.name())
                 .get(TopicSettings.CLEANUP_POLICY)
                 .contains("compact");
     }

@@ -1,5 +1,6 @@
 package io.millrace.link.cluster;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.disk.FileSlice;
 import io.millrace.link.connection.Call;
 import io.millrace.link.connection.Reply;
@@ -219,6 +220,11 @@ public final class LocalCluster implements Brokers {
 
     public RecordReader recordReader() {
         return context.codecs().reader();
+    }
+
+    /// The settings of a topic, with the defaults of this node.
+    public ConfigValues topicValues(String topic) {
+        return context.topicValues().apply(image(), topic);
     }
 
     public Metrics metrics() {

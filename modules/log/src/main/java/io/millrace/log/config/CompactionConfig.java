@@ -17,6 +17,12 @@ public record CompactionConfig(
     /// No compaction.
     public static final CompactionConfig OFF = new CompactionConfig(false, 0.5, 0, Long.MAX_VALUE, 0);
 
+    /// The settings while nothing is appended. Then a log never reaches the minimum share, so any share is enough,
+    /// unless the minimum of 1 is meant not to be reached.
+    public CompactionConfig whenIdle() {
+        return minDirtyRatio < 1 ? new CompactionConfig(isEnabled, 0, minLagMs, maxLagMs, deleteRetentionMs) : this;
+    }
+
     /// @param values the settings of the topic
     static CompactionConfig from(ConfigValues values) {
         return new CompactionConfig(

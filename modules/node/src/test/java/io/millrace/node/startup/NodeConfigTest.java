@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.StartupConfigReader;
+import io.millrace.rpc.ClusterKey;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class NodeConfigTest {
@@ -32,6 +35,35 @@ class NodeConfigTest {
         assertEquals(
                 1000,
                 NodeConfig.of(Map.of("max.decompressed.message.bytes", "1000")).maxDecompressedBytes());
+    }
+
+    /// A running node shows these only after minutes, or when replicas fail.
+    @Test
+    void slowSettingsReachTheirCoordinators() {
+        var config = NodeConfig.of(Map.of(
+                "offsets.retention.minutes", "2",
+                "offsets.commit.timeout.ms", "11",
+                "transactional.id.expiration.ms", "12",
+                "share.coordinator.write.timeout.ms", "13",
+                "share.coordinator.snapshot.update.records.per.snapshot", "14"));
+        assertEquals(120_000, config.groupConfig().retention().offsetsMs());
+        assertEquals(11, config.groupConfig().commitTimeoutMs());
+        assertEquals(12, config.transactionConfig().expireAfterMs());
+        assertEquals(13, config.shareConfig().commitTimeoutMs());
+        assertEquals(14, config.shareConfig().updatesPerSnapshot());
+    }
+
+    @Test
+    void theSecretOfDelegationTokensHasTwoNames() {
+        var key = ClusterKey.random(new SecureRandom());
+        var secret = NodeConfig.of(Map.of("delegation.token.secret.key", "x"))
+                .tokenSecrets(key)
+                .secretOf(Uuid.ONE_UUID);
+        assertTrue(NodeConfig.of(Map.of("delegation.token.master.key", "x"))
+                .tokenSecrets(key)
+                .find(secret)
+                .isPresent());
+        assertTrue(NodeConfig.of(Map.of()).tokenSecrets(key).find(secret).isEmpty());
     }
 
     @Test

@@ -145,6 +145,19 @@ class KeyRenewalTest {
     }
 
     @Test
+    void anotherNameNeedsPermission() throws Exception {
+        var other = AUTHORITY.issue(CertificateSubject.server("other", List.of("other")), START, Duration.ofDays(2));
+        for (boolean isAllowed : List.of(false, true)) {
+            var permissions = Map.of("ssl.allow.san.changes", "true", "ssl.allow.dn.changes", "" + isAllowed);
+            var before = save("PEM", first);
+            before.putAll(permissions);
+            var tls = load(before);
+            var after = ConfigValues.of(save("PEM", other)).overriddenBy(permissions);
+            assertEquals(isAllowed, tls.findProblem(after).isEmpty());
+        }
+    }
+
+    @Test
     void aClientCertificateDoesNotReplaceThatOfTheServer() throws Exception {
         var settings = save("PEM", AUTHORITY.issue(CertificateSubject.client("node"), START, Duration.ofDays(2)));
         settings.put("ssl.allow.san.changes", "true");

@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.model.Clock;
+import io.millrace.node.listener.ListenerLogins;
 import io.millrace.request.login.TokenVerifier.Result;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -22,6 +24,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,5 +210,22 @@ class JwtVerifierTest {
         assertEquals("its signature is wrong", reason(parts[0] + "." + parts[1] + "."));
         for (var malformed : List.of("", "a.b", "a.b.c.d", "#.#.#", "e30.e30", "W10.e30.e30", "bnVsbA.e30.e30"))
             assertEquals(true, !reason(malformed).equals("accepted"), malformed);
+    }
+
+    @Test
+    void aSettingNamesTheClaimWithTheUser() throws Exception {
+        var values = ConfigValues.of(Map.of(
+                "sasl.enabled.mechanisms", "OAUTHBEARER",
+                "sasl.oauthbearer.jwks.endpoint.url",
+                        dir.resolve("keys.json").toUri().toString(),
+                "sasl.oauthbearer.expected.issuer", "https://id.example.org",
+                "sasl.oauthbearer.expected.audience", "orders",
+                "sasl.oauthbearer.sub.claim.name", "client_id"));
+        var logins = ListenerLogins.read(values, "CLIENT", CLOCK);
+        Objects.requireNonNull(logins.keys()).refresh(new SavedKeys(dir.resolve("saved by the listener")));
+        var token = token("{\"alg\":\"ES256\"}", CLAIMS.replace("{", "{\"client_id\":\"shop\","));
+        assertEquals(
+                new Result.Valid("shop", Duration.ofSeconds(90)),
+                logins.settings().tokens().verify(token));
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
 import io.millrace.log.compaction.BatchCleaner;
 import io.millrace.log.compaction.OffsetMap;
+import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.model.Promise;
@@ -63,14 +64,13 @@ public final class StoreCompaction {
         this.config = partition.tiers().logConfig();
         this.change = new ManifestChange(context, leadership);
         this.nowMs = access.time().nowMs();
-        this.backlog =
-                new Backlog(config.compaction(), summary.compaction().end(), activeSegmentOffset(partition), nowMs);
+        this.backlog = new Backlog(rules(partition), summary.compaction().end(), activeSegmentOffset(partition), nowMs);
     }
 
     /// Whether it is worth reading the manifest to find out.
     public static boolean mayBeDue(StoreAccess access, Partition partition, ManifestSummary summary) {
         if (!isCompacted(partition) || !partition.takesRecords()) return false;
-        var config = partition.tiers().logConfig().compaction();
+        var config = rules(partition);
         var progress = summary.compaction();
         long nowMs = access.time().nowMs();
         boolean isOverdue =
@@ -78,6 +78,11 @@ public final class StoreCompaction {
         boolean isDirty = activeSegmentOffset(partition) > progress.end()
                 && (isOverdue || Backlog.isDirtyEnough(config, progress.dirtyBytes(), summary.bytes()));
         return (isDirty || progress.purgeMs() <= nowMs) && serverValues(access).get(ServerSettings.CLEANER);
+    }
+
+    private static CompactionConfig rules(Partition partition) {
+        var config = partition.tiers().logConfig().compaction();
+        return partition.tiers().local().isIdle() ? config.whenIdle() : config;
     }
 
     private static boolean isCompacted(Partition partition) {

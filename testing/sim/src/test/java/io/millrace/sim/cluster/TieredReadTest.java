@@ -233,6 +233,16 @@ class TieredReadTest {
     }
 
     @Test
+    void anIdleTopicIsCompactedToItsEnd() {
+        cluster.createTopic(TOPIC, "cleanup.policy=compact", "segment.ms=20000", "delete.retention.ms=1000");
+        for (int i = 0; i < 10; i++) cluster.write(TOPIC, new BatchBuilder(), "key " + i);
+        cluster.runFor(40_000);
+        cluster.write(TOPIC, new BatchBuilder(), "key 0");
+        cluster.runFor(40_000);
+        assertEquals(TieredUploadTest.offsets(1, 11), cluster.client.readAll(TOPIC, 0));
+    }
+
+    @Test
     void aCorruptDownloadIsNeitherServedNorKept() {
         cluster.createColdTopic(TOPIC, 3);
         cluster.fail(DOWNLOADS, StoreFault.CORRUPTED);

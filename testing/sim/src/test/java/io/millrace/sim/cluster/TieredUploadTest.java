@@ -327,6 +327,36 @@ class TieredUploadTest {
     }
 
     @Test
+    void recordsThatAreNotUploadedKeepTheirAgeWhenTheyMove() {
+        cluster.createTopic(TOPIC, "remote.storage.enable=false", "retention.ms=60000");
+        cluster.write(TOPIC, 3);
+        cluster.runFor(40_000);
+        cluster.submit(new ReassignPartitions(List.of(new Reassignment(new TopicPartitionRef(TOPIC, 0), List.of(1)))));
+        cluster.awaitLeader(TOPIC, 1);
+        cluster.runFor(10_000);
+        assertEquals(0, cluster.leader(TOPIC).logStartOffset());
+        cluster.runFor(25_000);
+        assertEquals(3, cluster.leader(TOPIC).logStartOffset());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"remote.copy.lag.ms", "remote.copy.lag.bytes"})
+    void uploadsWaitForTheCopyLag(String setting) {
+        cluster.createTopic(
+                TOPIC,
+                "local.retention.ms=-1",
+                "retention.ms=-1",
+                "segment.ms=1",
+                "remote.copy.lag.ms=9000000",
+                "remote.copy.lag.bytes=9000000");
+        cluster.write(TOPIC, 5);
+        cluster.runFor(20_000);
+        assertNull(cluster.remote(TOPIC).objects());
+        cluster.set(TOPIC, setting, "1");
+        cluster.await("an upload", () -> cluster.remote(TOPIC).objects() != null);
+    }
+
+    @Test
     void aMovedReplicaCopiesOnlyTheTail() {
         cluster.createTopic(TOPIC, "local.retention.ms=-1", "retention.ms=-1");
         cluster.write(TOPIC, 20);
