@@ -28,7 +28,7 @@ final class ElectionBackoff {
     /// Since when half of the timeout would have been enough.
     private long calmSinceNs;
 
-    /// @param onChanged gets each new timeout, which is twice or half the previous timeout
+    /// @param onChanged gets each new timeout
     ElectionBackoff(Duration configured, Consumer<Duration> onChanged) {
         this.configured = configured;
         this.onChanged = onChanged;
@@ -48,6 +48,12 @@ final class ElectionBackoff {
     /// A request has failed. The process of `node` may have ended, so its silence is no delay.
     synchronized void onFailure(int node) {
         lastContacts.remove(node);
+    }
+
+    /// The process of the leader has ended. If the votes are split, the next election must follow soon.
+    synchronized void reset() {
+        factor = 1;
+        onChanged.accept(configured);
     }
 
     /// A message has arrived that was awaited since `sinceNs`.

@@ -24,6 +24,8 @@ final class RatisConfig {
 
     static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
+    private static final TimeDuration NEVER = TimeDuration.valueOf(30, TimeUnit.DAYS);
+
     private RatisConfig() {}
 
     /// @param hasNoPeers whether no other voter is known, so that the first election need not wait for any
@@ -60,9 +62,6 @@ final class RatisConfig {
 
     /// Followers start an election after between half of `timeout` and all of it without a heartbeat. A leader
     /// steps down when it has had no contact with a majority for `timeout`.
-    ///
-    /// A running server may read one bound before the change and the other bound after it. They stay in order as
-    /// long as the timeout at most doubles or halves.
     static void setElectionTimeout(RaftProperties properties, Duration timeout) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, millis(timeout.toMillis() / 2));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, millis(timeout.toMillis()));
@@ -74,12 +73,19 @@ final class RatisConfig {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(hasNoPeers ? 5 : 150));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(hasNoPeers ? 20 : 500));
         RaftServerConfigKeys.Rpc.setSleepTime(properties, millis(50));
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(1000));
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, NEVER);
         // Allows going from one voter to three in one step: with two voters, either failure would stop the quorum.
         RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, true);
         // On a busy machine, a Raft server that has just started takes longer to respond than the default of 0.9 s.
         RaftServerConfigKeys.setStagingTimeout(properties, millis(5000));
-        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(30, TimeUnit.DAYS));
+        RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
+    }
+
+    /// Ratis has one setting for two times. Its server reads it as the pause of the process after which a leader
+    /// steps down, whatever the election timeout is. Later its group reads it as the time for which a former leader
+    /// is no candidate. Call this between the two.
+    static void beforeGroupStarts(RaftProperties properties) {
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(1000));
     }
 
     private static TimeDuration millis(long amount) {

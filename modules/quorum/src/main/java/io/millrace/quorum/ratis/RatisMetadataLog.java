@@ -179,7 +179,10 @@ public final class RatisMetadataLog implements MetadataLog {
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .setProperties(properties)
                     .setParameters(RatisRpc.parameters(transport, contactTimes, backoff))
-                    .setStateMachine(newMachine)
+                    .setStateMachineRegistry(_ -> {
+                        RatisConfig.beforeGroupStarts(properties);
+                        return newMachine;
+                    })
                     .build();
             started.start();
         } catch (IOException | RuntimeException e) {
@@ -341,6 +344,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public void startElection() {
+        backoff.reset();
         try {
             voter().startElection();
         } catch (IOException e) {

@@ -28,6 +28,13 @@ class ElectionBackoffTest {
     }
 
     @Test
+    void theEndOfTheLeaderEndsTheBackoff() {
+        hear(10, 5_000, 1);
+        backoff.reset();
+        assertEquals(List.of(2L, 4L, 8L, 1L), timeoutsInSeconds);
+    }
+
+    @Test
     void onePauseCountsOnce() {
         hear(2, 5_000, 1);
         assertEquals(List.of(2L), timeoutsInSeconds);

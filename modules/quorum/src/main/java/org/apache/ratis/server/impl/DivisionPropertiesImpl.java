@@ -12,6 +12,9 @@ final class DivisionPropertiesImpl implements DivisionProperties {
 
     private final RaftProperties properties;
 
+    /// Ratis draws a timeout by reading the minimum and then the maximum, which may have fallen below it meanwhile.
+    private static final ThreadLocal<Integer> LAST_MIN_MS = ThreadLocal.withInitial(() -> 0);
+
     DivisionPropertiesImpl(RaftProperties properties) {
         this.properties = properties;
     }
@@ -24,6 +27,18 @@ final class DivisionPropertiesImpl implements DivisionProperties {
     @Override
     public TimeDuration maxRpcTimeout() {
         return read(Rpc.TIMEOUT_MAX_KEY, Rpc.TIMEOUT_MAX_DEFAULT);
+    }
+
+    @Override
+    public int minRpcTimeoutMs() {
+        int minMs = DivisionProperties.super.minRpcTimeoutMs();
+        LAST_MIN_MS.set(minMs);
+        return minMs;
+    }
+
+    @Override
+    public int maxRpcTimeoutMs() {
+        return Math.max(LAST_MIN_MS.get(), DivisionProperties.super.maxRpcTimeoutMs());
     }
 
     @Override
