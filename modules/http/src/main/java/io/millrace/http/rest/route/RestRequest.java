@@ -78,7 +78,7 @@ public record RestRequest(
 
     /// For routes that do not read the body, and so would make the change that the client only wants to see.
     void refuseDryRunInBody() throws Problem {
-        if (DRY_RUN.matcher(new String(body.array(), ISO_8859_1)).find())
+        if (DRY_RUN.matcher(ISO_8859_1.decode(body.duplicate())).find())
             throw Problem.invalid(
                     "dry_run in the body has no effect here", "where a deletion has a dry run, it is ?dry_run=true");
     }
