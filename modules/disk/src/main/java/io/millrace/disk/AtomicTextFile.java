@@ -10,6 +10,7 @@ import java.util.List;
 public final class AtomicTextFile {
 
     public static final String TEMPORARY_SUFFIX = ".tmp";
+    public static final String BACKUP_SUFFIX = ".backup";
 
     private static final int MAX_BYTES = 64 << 20;
 
@@ -62,5 +63,10 @@ public final class AtomicTextFile {
             file.truncate(0);
             file.append(new ByteBuffer[] {bytes}, 1);
         }
+    }
+
+    /// The backup of a file whose content cannot be derived from other files.
+    public static Path backupOf(Path path) {
+        return path.resolveSibling(path.getFileName() + BACKUP_SUFFIX);
     }
 }

@@ -7,11 +7,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A [CheckpointFile] with a checksum at the end of each line, for numbers that could cause data loss when
 /// they are corrupt.
 public final class ChecksummedCheckpointFile {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ChecksummedCheckpointFile.class);
 
     private ChecksummedCheckpointFile() {}
 
@@ -29,6 +34,20 @@ public final class ChecksummedCheckpointFile {
             entries.add(entry);
         }
         return entries;
+    }
+
+    /// Like [#read], for a file that the caller can do without: empty if it is missing or corrupt.
+    public static Optional<List<String[]>> readIfIntact(Disk disk, Path path, int fieldCount)
+            throws TransientDiskException {
+        if (!disk.exists(path)) return Optional.empty();
+        try {
+            return Optional.of(read(disk, path, fieldCount));
+        } catch (TransientDiskException e) {
+            throw e;
+        } catch (IOException e) {
+            LOG.warn("{} is corrupt, and is not used: {}", path, e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /// Replaces the file atomically, and waits until it is on the disk.
@@ -49,7 +68,8 @@ public final class ChecksummedCheckpointFile {
         return lines.stream().map(line -> line + " " + checksum(line)).toList();
     }
 
-    private static String checksum(String line) {
+    /// The CRC-32C of a text, in hexadecimal digits.
+    public static String checksum(String line) {
         var crc = new CRC32C();
         crc.update(line.getBytes(StandardCharsets.UTF_8));
         return Long.toHexString(crc.getValue());

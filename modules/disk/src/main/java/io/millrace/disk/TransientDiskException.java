@@ -7,7 +7,7 @@ import java.io.IOException;
 /// being written may be incomplete. So the log directory stays usable, and the caller tries again later.
 ///
 /// A failed sync is never reported like this, whatever its cause.
-public sealed class TransientDiskException extends IOException permits DiskFullException {
+public class TransientDiskException extends IOException {
 
     private static final long serialVersionUID = 1;
 

@@ -58,6 +58,7 @@ final class BackgroundSync {
     private static final long RETRY_DELAY_MS = 1_000;
 
     private final PartitionDir partitionDir;
+    private final SegmentCheckpoint segmentCheckpoint;
     private final Object requestLock = new Object();
     private final AtomicReference<@Nullable List<String>> unwrittenEpochs = new AtomicReference<>();
     private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
@@ -73,7 +74,8 @@ final class BackgroundSync {
     private volatile long recoveryPoint;
     private volatile long syncedBaseOffset = -1;
 
-    BackgroundSync(PartitionDir partitionDir, long recoveryPoint) {
+    BackgroundSync(PartitionDir partitionDir, SegmentCheckpoint segmentCheckpoint, long recoveryPoint) {
+        this.segmentCheckpoint = segmentCheckpoint;
         this.partitionDir = partitionDir;
         this.recoveryPoint = recoveryPoint;
     }
@@ -217,6 +219,7 @@ final class BackgroundSync {
             unwrittenEpochs.compareAndSet(epochs, null);
             if (request.derivedState() != null) writeDerivedState(request.derivedState(), request.rolls());
             sync(request.files());
+            segmentCheckpoint.write();
             advanceRecoveryPoint(request.end());
             syncedBaseOffset = Math.max(syncedBaseOffset, request.activeBaseOffset());
         } catch (TransientDiskException e) {
@@ -253,6 +256,7 @@ final class BackgroundSync {
         cancelRequests();
         writeEpochs(epochs);
         sync(files);
+        segmentCheckpoint.write();
         advanceRecoveryPoint(end);
     }
 

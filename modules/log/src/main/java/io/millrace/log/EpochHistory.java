@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.Disk;
+import io.millrace.log.index.RunningChecksum;
 import io.millrace.model.OffsetRange;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,6 +83,16 @@ public final class EpochHistory {
         copy.truncateFromStart(offsets.first());
         copy.truncateFromEnd(offsets.end());
         return List.copyOf(copy.entries);
+    }
+
+    /// A checksum of the epochs from offset `first` on, including an epoch that begins at `end`.
+    public long checksum(long first, long end) {
+        long checksum = RunningChecksum.add(RunningChecksum.EMPTY, epochOf(first), first);
+        for (var entry : entries) {
+            if (entry.startOffset() > first && entry.startOffset() <= end)
+                checksum = RunningChecksum.add(checksum, entry.epoch(), entry.startOffset());
+        }
+        return checksum;
     }
 
     /// Adds the entries of `later`.

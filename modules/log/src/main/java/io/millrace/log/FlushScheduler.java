@@ -33,6 +33,7 @@ final class FlushScheduler {
     private final Segments segments;
     private final ProducerStateTable producers;
     private final EpochHistory epochs;
+    private final SegmentCheckpoint segmentCheckpoint;
     private final BackgroundSync backgroundSync;
 
     /// A flush has been requested up to this offset.
@@ -49,6 +50,7 @@ final class FlushScheduler {
         this.segments = components.segments();
         this.producers = components.producers();
         this.epochs = components.epochs();
+        this.segmentCheckpoint = components.segmentCheckpoint();
         this.backgroundSync = backgroundSync;
         this.requestedEnd = backgroundSync.recoveryPoint();
     }
@@ -90,7 +92,12 @@ final class FlushScheduler {
         lastFlushNs = partitionDir.clock().monotonicNs();
         unflushedBytes = 0;
         passOnEpochs();
-        backgroundSync.requestSync(end, derivedState(end), segments.recordAndTransactionFilesSince(requestedEnd));
+        segmentCheckpoint.capture(segments.all(), epochs);
+        var files = segments.recordAndTransactionFilesSince(requestedEnd);
+        // recovery reads the whole segment if its time index has lost entries
+        if (segments.active().timeIndex().count() > 0)
+            files.add(segments.active().timeIndex().path());
+        backgroundSync.requestSync(end, derivedState(end), files);
         requestedEnd = end;
     }
 
@@ -106,6 +113,7 @@ final class FlushScheduler {
     void flushClosedSegments() {
         requestedBaseOffset = segments.active().baseOffset();
         passOnEpochs();
+        segmentCheckpoint.capture(segments.all(), epochs);
         backgroundSync.requestSyncOfClosedSegments(requestedBaseOffset, segments.filesSince(requestedEnd));
         requestedEnd = Math.max(requestedEnd, requestedBaseOffset);
     }
@@ -130,13 +138,15 @@ final class FlushScheduler {
     /// Flushes everything and waits for it, before the log, which ends at `end`, is closed.
     void flushNow(long end) throws IOException {
         var snapshot = LogFileNames.of(partitionDir.path(), end, LogFileNames.PRODUCER_SNAPSHOT_SUFFIX);
-        boolean isFlushed = backgroundSync.recoveryPoint() == end && !epochs.isDirty();
+        segmentCheckpoint.capture(segments.all(), epochs);
+        boolean isFlushed = backgroundSync.recoveryPoint() == end && !epochs.isDirty() && segmentCheckpoint.isWritten();
         // a sync that is left over would find the directory deleted, or in use by the next log
         if (isFlushed && partitionDir.disk().exists(snapshot) && backgroundSync.isIdle()) return;
         takeSnapshot(end);
         segments.active().closeForAppends();
         var files = segments.filesSince(backgroundSync.recoveryPoint());
         files.add(snapshot);
+        segmentCheckpoint.capture(segments.all(), epochs);
         backgroundSync.syncNow(end, files, epochs.takeLines());
     }
 

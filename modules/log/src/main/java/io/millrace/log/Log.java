@@ -75,7 +75,8 @@ public final class Log {
         this.logStart = new LogStart(components, recovered.startOffset());
         this.purges = new Purges(partitionDir, segments.active().endOffset());
         this.tail = new LogTail(components, config.durability(), recovered.durablePoint(), commits, loop);
-        this.backgroundSync = new BackgroundSync(partitionDir, recovered.recoveryPoint());
+        this.backgroundSync =
+                new BackgroundSync(partitionDir, components.segmentCheckpoint(), recovered.recoveryPoint());
         this.flushScheduler = new FlushScheduler(components, backgroundSync);
         this.segmentReplacement = new SegmentReplacement(components);
         var horizons = new DeleteHorizons(partitionDir);

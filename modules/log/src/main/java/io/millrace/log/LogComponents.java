@@ -14,4 +14,5 @@ public record LogComponents(
         ProducerStateTable producers,
         EpochHistory epochs,
         Quarantine quarantine,
-        AppendTimes appendTimes) {}
+        AppendTimes appendTimes,
+        SegmentCheckpoint segmentCheckpoint) {}

@@ -4,6 +4,7 @@ import io.millrace.disk.FileSlice;
 import io.millrace.disk.PinnedFile;
 import io.millrace.log.index.AbortedTransaction;
 import io.millrace.log.index.BatchPosition;
+import io.millrace.log.index.DamagedIndexException;
 import io.millrace.log.quarantine.Quarantine;
 import io.millrace.log.read.AbortedTransactionLookup;
 import io.millrace.log.read.BatchTimeLookup;
@@ -319,6 +320,7 @@ public final class LogReader {
             if (!isStillValid(lookup)) return;
             lookup.segment().adoptIndexes(lookup.search());
             var failure = lookup.failure();
+            if (failure instanceof DamagedIndexException) log.lifecycle().fail(failure);
             if (failure != null) throw failure;
             lookup.segment().unevictedBytes().onVerified(lookup.verified());
             var range = lookup.takeResult();

@@ -86,6 +86,9 @@ final class LogStart {
         if (isFreeingSpace
                 || !partitionDir.diskSpace().isFull()
                 || !components.segments().hasRemovedSegments()) return;
+        // the first sync makes this durable too
+        hasUnsyncedDeletions |= !components.segmentCheckpoint().entries().isEmpty();
+        components.segmentCheckpoint().delete();
         isFreeingSpace = true;
         var files =
                 hasUnsyncedDeletions ? List.<Path>of() : components.segments().takeOldestRemovedFiles();

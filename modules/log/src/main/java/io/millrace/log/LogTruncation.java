@@ -117,6 +117,11 @@ final class LogTruncation {
     private List<Path> removeAll(long newStartOffset, List<ProducerSnapshot.Entry> producers) throws IOException {
         segmentReplacement.cancel();
         segmentReplacement.onTruncated(newStartOffset);
+        if (newStartOffset < logStart.offset()) {
+            flushScheduler.beforeTruncation(log.endOffset());
+            components.segmentCheckpoint().delete();
+            components.partitionDir().disk().syncDirectory(log.dir());
+        }
         var truncation = new SegmentTruncation(components.partitionDir(), components.producers());
         // before the start offset: once the log starts there, it does not ask for the producers again
         truncation.writeProducers(producers, newStartOffset);

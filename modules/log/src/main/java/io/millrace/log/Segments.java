@@ -79,7 +79,11 @@ public final class Segments {
             var last = segment.transactionIndex().last();
             if (last == null || last.lastOffset() < offset) continue;
             indexFiles.add(new AbortedTransactionLookup.IndexFile(
-                    segment, segment.transactionIndex().path(), segment.baseOffset(), segment.endOffset()));
+                    segment,
+                    segment.transactionIndex().path(),
+                    segment.baseOffset(),
+                    segment.endOffset(),
+                    segment.transactionIndex().count()));
             if (last.lastStableOffset() >= endOffset) break;
         }
         return new AbortedTransactionLookup(disk, indexFiles);

@@ -76,9 +76,7 @@ class CorruptFilesTest {
         var wrong = new ArrayList<String>();
         for (var file : files.keySet()) {
             boolean isOfLog = file.startsWith(PARTITION_DIR) || file.toString().endsWith("-checkpoint");
-            // Kafka's format of this index has no checksum; it is rebuilt only if entries contradict each other
-            boolean isVerified = !file.toString().endsWith(".txnindex");
-            if (!isOfLog || !isVerified) continue;
+            if (!isOfLog) continue;
             int size = files.getOrDefault(file, new byte[0]).length;
             for (int at = 0; at < size; at++) {
                 if (file.toString().endsWith(".log") && isUnprotected(at)) continue;
@@ -96,8 +94,7 @@ class CorruptFilesTest {
     }
 
     private void checkReads(Log log, String what) throws IOException {
-        // a corrupt checkpoint may say that there was more
-        assertTrue(log.endOffset() == end || (log.endOffset() > end && log.isQuarantined(end)), what);
+        assertEquals(end, log.endOffset(), what);
         var read = new ByteArrayOutputStream();
         long at = 0;
         boolean isReported = false;

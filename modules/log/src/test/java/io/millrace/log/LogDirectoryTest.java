@@ -257,6 +257,7 @@ class LogDirectoryTest {
         rig.open();
         rig.close();
         rig.disk.delete(rig.dir.resolve("orders-0").resolve(LogFileNames.PARTITION_METADATA));
+        rig.disk.delete(rig.dir.resolve("orders-0").resolve(LogFileNames.TOPIC_ID_PREFIX + LogFixture.TOPIC_ID));
         assertInstanceOf(LogOpenResult.Failed.class, rig.tryOpen());
         assertEquals(List.of(), rig.logDirectory().storedPartitions());
         assertTrue(rig.disk.exists(rig.file(0, ".log")));
@@ -339,7 +340,10 @@ class LogDirectoryTest {
         var text =
                 new String(rig.disk.bytes(rig.dir.resolve(OffsetCheckpoints.RECOVERY_POINTS)), StandardCharsets.UTF_8);
         assertEquals(
-                "0\n2\norders 0 10\nother 2 1\n".lines().sorted().toList(),
+                "0\n3\norders 0 10\nother 2 1\n__seal.2.c2218be2 0 00\n"
+                        .lines()
+                        .sorted()
+                        .toList(),
                 text.lines().sorted().toList());
     }
 

@@ -92,6 +92,7 @@ class PurgesTest {
         compact();
         table.rig.close();
         table.rig.disk.delete(table.rig.dir.resolve("purge-offset-checkpoint"));
+        table.rig.disk.delete(table.rig.dir.resolve("purge-offset-checkpoint.backup"));
         table.rig.open();
 
         assertEquals(2, purgedEnd());

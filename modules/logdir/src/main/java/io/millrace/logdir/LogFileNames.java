@@ -26,6 +26,9 @@ public final class LogFileNames {
     public static final String APPEND_TIME_CHECKPOINT = "append-time-checkpoint";
     public static final String DELETE_HORIZON_CHECKPOINT = "delete-horizon-checkpoint";
     public static final String PARTITION_METADATA = "partition.metadata";
+    public static final String SEGMENT_CHECKPOINT = "segment-checkpoint";
+    /// How the name of an empty file begins. It ends with the topic id.
+    public static final String TOPIC_ID_PREFIX = "topic-id.";
 
     private static final int OFFSET_DIGITS = 20;
 

@@ -1,5 +1,6 @@
 package io.millrace.logdir;
 
+import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.Disk;
 import io.millrace.disk.TransientDiskException;
@@ -39,32 +40,55 @@ final class OffsetCheckpointFile {
     /// The offsets in the file, as far as known. Only [#write] changes them, without the lock.
     private final Map<PartitionName, Long> writtenOffsets = new ConcurrentHashMap<>();
 
-    /// Whether the file was corrupt when it was read, so that its offsets are lost.
-    private boolean wasCorrupt;
+    /// Whether neither the file nor its backup could be read, so that the offsets are lost.
+    private final boolean wasCorrupt;
+    /// Whether the file and its backup have to be written even without changes.
+    private boolean needsRepair;
+    /// That of the last [SealedCheckpoint] that may be on the disk. Only [#write] changes it, without the lock.
+    private long sequence;
 
-    /// Reads the file. If it is missing or corrupt, there are no offsets.
+    /// Reads the file or its backup. If both are missing or corrupt, there are no offsets.
     OffsetCheckpointFile(Disk disk, Path file) throws IOException {
         this.disk = disk;
         this.file = file;
-        if (disk.exists(file)) read();
+        var stored = readIfIntact(file);
+        var backup = readIfIntact(AtomicTextFile.backupOf(file));
+        boolean isBackupLater = backup.sequence() > stored.sequence();
+        if (isBackupLater) LOG.warn("{} is missing, corrupt or out of date: its backup is used", file);
+        var latest = isBackupLater ? backup : stored;
+        wasCorrupt = latest.equals(SealedCheckpoint.NONE) && disk.exists(file);
+        needsRepair = !stored.equals(backup);
+        sequence = Math.max(0, latest.sequence());
+        offsets.putAll(parse(latest));
         writtenOffsets.putAll(offsets);
     }
 
-    private void read() throws IOException {
+    private SealedCheckpoint readIfIntact(Path path) throws TransientDiskException {
         try {
-            for (var fields : CheckpointFile.read(disk, file, 3)) {
-                var name = PartitionName.of(fields[0], fields[1]);
-                if (name.isEmpty())
-                    throw new IOException("%s: invalid partition %s-%s".formatted(file, fields[0], fields[1]));
-                offsets.put(name.get(), CheckpointFile.parseNumber(file, fields[2]));
-            }
+            var checkpoint = SealedCheckpoint.read(disk, path);
+            parse(checkpoint); // earlier releases wrote no checksum
+            return checkpoint;
         } catch (TransientDiskException e) {
             throw e;
         } catch (IOException e) {
-            LOG.warn("{} cannot be used, so recovery reads the logs instead: {}", file, e.getMessage());
-            offsets.clear();
-            wasCorrupt = true;
+            LOG.warn("{} cannot be used: {}", path, e.getMessage());
+            return SealedCheckpoint.NONE;
         }
+    }
+
+    private Map<PartitionName, Long> parse(SealedCheckpoint checkpoint) throws IOException {
+        var parsed = new HashMap<PartitionName, Long>();
+        for (var line : checkpoint.lines()) {
+            var fields = line.split(" ", -1);
+            var name = PartitionName.of(fields[0], fields[1])
+                    .orElseThrow(() -> new IOException("invalid partition in '%s'".formatted(line)));
+            parsed.put(name, CheckpointFile.parseNumber(file, fields[2]));
+        }
+        return parsed;
+    }
+
+    boolean needsRepair() {
+        return needsRepair;
     }
 
     boolean wasCorrupt() {
@@ -87,7 +111,8 @@ final class OffsetCheckpointFile {
 
     /// Whether the partition may be in the file, now or after the write in progress.
     boolean mayBeInFile(PartitionName name) {
-        return writtenOffsets.containsKey(name)
+        return needsRepair
+                || writtenOffsets.containsKey(name)
                 || changesInWrite.containsKey(name)
                 || uncertainPartitions.contains(name);
     }
@@ -109,7 +134,7 @@ final class OffsetCheckpointFile {
 
     /// Begins a write if there are changes. The caller must then call [#write], and [#onWritten] or [#onWriteFailed].
     boolean takeChanges() {
-        if (changes.isEmpty()) return false;
+        if (changes.isEmpty() && !needsRepair) return false;
         changesInWrite = changes;
         changes = new HashMap<>();
         return true;
@@ -123,7 +148,7 @@ final class OffsetCheckpointFile {
                 .map(entry -> "%s %d %d"
                         .formatted(entry.getKey().topic(), entry.getKey().partition(), entry.getValue()))
                 .toList();
-        CheckpointFile.write(disk, file, lines);
+        new SealedCheckpoint(++sequence, lines).write(disk, file);
         apply(changesInWrite, writtenOffsets);
     }
 
@@ -134,6 +159,7 @@ final class OffsetCheckpointFile {
 
     /// Call this when the file was written.
     void onWritten() {
+        needsRepair = false;
         changesInWrite = Map.of();
         uncertainPartitions.clear();
     }

@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
 /// | `purge-offset-checkpoint` | the log may lack tombstones and transaction markers up to here |
 /// | `replication-offset-checkpoint` | the high watermark |
 ///
+/// Each file has a checksum and a backup ([SealedCheckpoint]).
+///
 /// Thread-safe. Changes are written together, within about a second; [#write] writes them at once. A recovery
 /// point that is too low only makes the next start slower, so a missing or corrupt file is no error. One that
 /// is too high would hide corruption, so call [#write] before a log is truncated.
@@ -70,6 +72,7 @@ public final class OffsetCheckpoints {
         this.highWatermarks = new OffsetCheckpointFile(disk, dir.resolve(HIGH_WATERMARKS));
         this.files =
                 List.of(startOffsets, durablePoints, highWatermarks, recoveryPoints, purgedEnds, firstDirtyOffsets);
+        if (files.stream().anyMatch(OffsetCheckpointFile::needsRepair)) writeSoon();
     }
 
     public synchronized long recoveryPoint(PartitionName name) {

@@ -2,7 +2,9 @@ package io.millrace.logdir;
 
 import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.Disk;
+import io.millrace.disk.DiskFullException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,18 +48,31 @@ public final class PartitionMetadataFile {
         return VERSION + "\n" + TOPIC_ID + topicId;
     }
 
-    /// Writes the file again if a single byte of it is wrong, so that it certainly named `topicId`: ids are
+    /// Repeats the topic id in the name of an empty file, which has no content that could be damaged. The file
+    /// `partition.metadata` must be on the disk already.
+    public static void backUp(Disk disk, Path dir, Uuid topicId) throws IOException {
+        var backup = backup(dir, topicId);
+        try {
+            if (!disk.exists(backup)) disk.openToAppend(backup).close();
+        } catch (DiskFullException e) {
+            LOG.debug("{} is created when the log is opened next", backup, e);
+        }
+    }
+
+    private static Path backup(Path dir, Uuid topicId) {
+        return dir.resolve(LogFileNames.TOPIC_ID_PREFIX + topicId);
+    }
+
+    /// Writes the file again if it certainly named `topicId`: its backup does, or a single byte is wrong. Ids are
     /// random, and never that similar. Otherwise the data would be taken for another topic's.
     public static void repair(Disk disk, Path dir, Uuid topicId) throws IOException {
         var file = dir.resolve(LogFileNames.PARTITION_METADATA);
-        if (!disk.exists(file)) return;
         var expected = text(topicId).getBytes(StandardCharsets.UTF_8);
-        var found = AtomicTextFile.readBytes(disk, file);
-        if (found.remaining() < expected.length) return;
+        var found = disk.exists(file) ? AtomicTextFile.readBytes(disk, file) : ByteBuffer.allocate(0);
         int differences = 0;
-        for (int i = 0; i < expected.length; i++) if (found.get(i) != expected[i]) differences++;
-        if (differences != 1) return;
-        LOG.warn("{} was corrupt, and is written again: it belongs to topic {}", file, topicId);
+        for (int i = 0; i < expected.length; i++) if (i >= found.limit() || found.get(i) != expected[i]) differences++;
+        if (differences == 0 || (differences > 1 && !disk.exists(backup(dir, topicId)))) return;
+        LOG.warn("{} was missing or corrupt, and is written again: it belongs to topic {}", file, topicId);
         write(disk, dir, topicId);
     }
 }

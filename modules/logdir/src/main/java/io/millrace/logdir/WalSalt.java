@@ -4,10 +4,14 @@ import io.millrace.disk.ChecksummedCheckpointFile;
 import io.millrace.disk.Disk;
 import io.millrace.disk.TransientDiskException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A random value at the start of every frame of the write-ahead log. It is generated when the log directory
 /// is created, and is never sent to clients.
@@ -19,23 +23,44 @@ final class WalSalt {
     /// The name of the file that contains the salt.
     static final String FILE = "write-ahead-mark";
 
+    private static final Logger LOG = LoggerFactory.getLogger(WalSalt.class);
+
     private WalSalt() {}
 
     /// The salt of the log directory `dir`. A new one is on the disk when this method returns, before the
     /// first frame is written.
     ///
     /// @param ids generates the salt of a new log directory
-    /// @throws IOException when the file is corrupt, or missing although there is a write-ahead log: this may
-    ///         contain acknowledged records, and cannot be read without the salt
+    /// @throws IOException when neither the file nor the write-ahead log has the salt: the log may contain
+    ///         acknowledged records, and cannot be read without it
     static Uuid readOrCreate(Disk disk, Path dir, Supplier<Uuid> ids) throws IOException {
         var file = dir.resolve(FILE);
-        if (disk.exists(file)) return read(disk, dir);
-        if (disk.list(dir).stream().anyMatch(name -> name.startsWith(WriteAheadLog.FILE_PREFIX))) {
-            throw new IOException(errorMessage(file, "missing"));
-        }
-        var salt = ids.get();
+        if (ChecksummedCheckpointFile.readIfIntact(disk, file, 1).isPresent()) return read(disk, dir);
+        var salt = findInFrames(disk, dir).orElseGet(ids);
         ChecksummedCheckpointFile.replace(disk, file, List.of(salt.toString()));
         return salt;
+    }
+
+    /// A file of the write-ahead log begins with a frame, and never with bytes of a producer. Empty if nothing was
+    /// written yet.
+    private static Optional<Uuid> findInFrames(Disk disk, Path dir) throws IOException {
+        boolean isWritten = false;
+        for (var name : disk.list(dir)) {
+            var path = dir.resolve(name);
+            if (!name.startsWith(WriteAheadLog.FILE_PREFIX) || disk.sizeBytes(path) == 0) continue;
+            isWritten = true;
+            var start = ByteBuffer.allocate(2 * Long.BYTES);
+            try (var file = disk.openToRead(path)) {
+                file.readFully(start, 0);
+            }
+            var salt = new Uuid(start.getLong(0), start.getLong(Long.BYTES));
+            if (salt.equals(Uuid.ZERO_UUID)
+                    || WalReader.find(disk, List.of(path), salt).lastFrameNumber() == 0) continue;
+            LOG.warn("{} is missing or corrupt: it is restored from {}", dir.resolve(FILE), path);
+            return Optional.of(salt);
+        }
+        if (isWritten) throw new IOException(errorMessage(dir.resolve(FILE), "missing or damaged"));
+        return Optional.empty();
     }
 
     /// The salt of a log directory that has one.

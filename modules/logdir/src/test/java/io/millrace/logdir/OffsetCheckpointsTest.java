@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.disk.AtomicTextFile;
+import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.Disk;
 import io.millrace.disk.DiskSpace;
 import io.millrace.disk.ForwardingDisk;
@@ -117,5 +119,32 @@ class OffsetCheckpointsTest {
         checkpoints.removeAndWrite(List.of(ORDERS));
 
         assertFalse(file(OffsetCheckpoints.RECOVERY_POINTS).contains("orders"));
+    }
+
+    @Test
+    void noBitOfEitherFileChangesAnOffset() throws IOException {
+        checkpoints.setHighWatermark(ORDERS, 1000);
+        checkpoints.write();
+        var file = DIR.resolve(OffsetCheckpoints.HIGH_WATERMARKS);
+        for (var path : List.of(file, AtomicTextFile.backupOf(file))) {
+            var intact = disk.bytes(path);
+            for (int bit = 0; bit < 8 * intact.length; bit++) {
+                var flipped = intact.clone();
+                flipped[bit / 8] ^= (byte) (1 << (bit % 8));
+                disk.replaceContent(path, flipped);
+                assertEquals(1000, open(disk).highWatermark(ORDERS), path + ", bit " + bit);
+            }
+            disk.replaceContent(path, intact);
+        }
+    }
+
+    @Test
+    void whatAnEarlierReleaseWritesAfterARollbackCounts() throws IOException {
+        checkpoints.setStartOffset(ORDERS, 7);
+        checkpoints.write();
+        var seal = file(OffsetCheckpoints.START_OFFSETS).lines().toList().getLast();
+        CheckpointFile.write(
+                disk, DIR.resolve(OffsetCheckpoints.START_OFFSETS), List.of(seal.replace(" 00", " 0"), "orders 0 9"));
+        assertEquals(9, open(disk).startOffset(ORDERS));
     }
 }

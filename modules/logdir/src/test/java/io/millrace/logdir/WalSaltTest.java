@@ -71,13 +71,18 @@ final class WalSaltTest {
     void aLostOrCorruptSaltIsNotReplaced() throws IOException {
         var salt = salt();
         assertEquals(salt, salt());
-        new WriteAheadLog(disk, DIR, LIMITS, salt, List.of(), 1).close();
+        var log = new WriteAheadLog(disk, DIR, LIMITS, salt, List.of(), 1);
+        log.reset();
+        log.close();
         var file = DIR.resolve(WalSalt.FILE);
         var bytes = disk.bytes(file);
         bytes[10] ^= 1;
         disk.replaceContent(file, bytes);
-        assertThrows(IOException.class, this::salt);
+        assertEquals(salt, salt(), "the frames have it too");
         disk.delete(file);
+        assertEquals(salt, salt());
+        disk.delete(file);
+        disk.replaceContent(FILE, new byte[WalFrame.BLOCK_BYTES]);
         assertThrows(IOException.class, this::salt);
 
         disk.delete(FILE);

@@ -34,10 +34,10 @@ public final class CleanedSegment {
         this.disk = partitionDir.disk();
         this.commitPriority = partitionDir.logDir().commitPriority();
         this.replaced = replaced;
+        this.transactionIndex = CleanedTransactionIndex.create(disk, replaced);
         this.segment = Segment.createCleaned(
                 disk, partitionDir.path(), replaced.getFirst().baseOffset(), indexIntervalBytes);
         this.isChanged = replaced.size() > 1;
-        this.transactionIndex = CleanedTransactionIndex.create(disk, replaced);
     }
 
     /// Appends a batch. Its buffer may be reused afterwards.
@@ -95,7 +95,9 @@ public final class CleanedSegment {
         var last = replaced.getLast();
         disk.setModifiedMs(segment.toClosedSegment().path(), disk.modifiedMs(last.path()));
         segment.setAppendTimes(replaced.getFirst().firstAppendNs(), last.lastAppendNs());
-        if (transactionIndex != null) segment.transactionIndex().replaceWith(transactionIndex.finish());
+        if (transactionIndex == null) return;
+        replaced.getFirst().segment().transactionIndex().beforeReplacement();
+        segment.transactionIndex().replaceWith(transactionIndex.finish());
     }
 
     /// Removes the files.

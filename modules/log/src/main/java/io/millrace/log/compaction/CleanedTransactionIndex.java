@@ -37,6 +37,7 @@ final class CleanedTransactionIndex {
 
     /// Null when none of the segments has aborted transactions.
     static @Nullable CleanedTransactionIndex create(Disk disk, List<ClosedSegment> segments) throws IOException {
+        for (var old : segments) old.segment().transactionIndex().verify();
         boolean hasAborted = segments.stream()
                 .anyMatch(segment -> disk.exists(segment.sibling(LogFileNames.TRANSACTION_INDEX_SUFFIX)));
         return hasAborted ? new CleanedTransactionIndex(disk, segments) : null;

@@ -1,5 +1,6 @@
 package io.millrace.log.directory;
 
+import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.ChecksummedCheckpointFile;
 import io.millrace.disk.Disk;
@@ -116,12 +117,19 @@ final class DirectoryAssignments {
 
     /// Reads the file in the main log directory, if there is one.
     ///
-    /// @throws IOException also when it is malformed: then nothing says which directory has the valid copy of a
-    ///                     partition
+    /// @throws IOException also when it and its backup are corrupt: then nothing says which directory has the valid
+    ///                     copy of a partition
     static DirectoryAssignments read(Disk disk, Path mainDir) throws IOException {
         var read = empty(disk, mainDir);
         if (!disk.exists(read.file)) return read;
-        for (var fields : ChecksummedCheckpointFile.read(disk, read.file, FIELDS)) read.add(fields);
+        var entries = ChecksummedCheckpointFile.readIfIntact(disk, read.file, FIELDS);
+        if (entries.isEmpty()) {
+            entries = ChecksummedCheckpointFile.readIfIntact(disk, AtomicTextFile.backupOf(read.file), FIELDS);
+            read.version++;
+        }
+        if (entries.isEmpty())
+            throw new IOException(read.file + " is corrupt, and has no intact backup: restore it from a copy");
+        for (var fields : entries.get()) read.add(fields);
         return read;
     }
 
@@ -327,6 +335,7 @@ final class DirectoryAssignments {
     private long writeFile() throws IOException {
         var lines = new ArrayList<String>();
         long version = format(lines);
+        ChecksummedCheckpointFile.replace(disk, AtomicTextFile.backupOf(file), lines);
         ChecksummedCheckpointFile.replace(disk, file, lines);
         return version;
     }

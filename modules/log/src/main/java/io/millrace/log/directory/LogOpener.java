@@ -190,6 +190,7 @@ final class LogOpener {
         if (!hasSegments) PartitionMetadataFile.write(disk, path, topicId);
         // last, because most file systems have persisted the entry by now, which makes this sync cheap
         if (!hasSegments) disk.syncDirectory(logDir.path());
+        PartitionMetadataFile.backUp(disk, path, topicId);
         var partitionDir = new PartitionDir(name, topicId, path, logDir);
         PostponedReplay.finish(partitionDir);
         var recovered = LogRecovery.run(partitionDir, request.config(), isPageCacheSuspect);

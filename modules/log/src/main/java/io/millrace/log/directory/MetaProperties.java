@@ -1,6 +1,7 @@
 package io.millrace.log.directory;
 
 import io.millrace.disk.AtomicTextFile;
+import io.millrace.disk.ChecksummedCheckpointFile;
 import io.millrace.disk.Disk;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,17 +32,21 @@ record MetaProperties(NodeIdentity identity, Uuid directoryId) {
     private static final String CLUSTER = "cluster.id";
     private static final String NODE = "node.id";
     private static final String DIRECTORY = "directory.id";
+    /// How the last line of the backup begins.
+    private static final String CHECKSUM = "#checksum ";
 
-    /// Reads the file, or its backup if the file is missing or incomplete. Empty when neither exists.
+    private static final int LINES = 5;
+
+    /// Reads the file, or its backup if the file is missing or damaged. Empty when neither exists.
     ///
     /// @throws IOException when the file is invalid, or contradicts its backup
     static Optional<MetaProperties> read(Disk disk, Path dir) throws IOException {
         var file = dir.resolve(FILE);
         var text = readText(disk, file);
-        var backupText = readText(disk, dir.resolve(BACKUP_FILE));
+        var backupText = readBackup(disk, dir);
         if (backupText.isEmpty()) return disk.exists(file) ? Optional.of(parse(file, text)) : Optional.empty();
         var backup = parse(dir.resolve(BACKUP_FILE), backupText);
-        if (isIncomplete(text, backupText)) return Optional.of(backup);
+        if (isDamaged(text, backupText)) return Optional.of(backup);
         var found = parse(file, text);
         if (found.identity().equals(backup.identity())) return Optional.of(found);
         throw new IOException(
@@ -58,7 +63,7 @@ record MetaProperties(NodeIdentity identity, Uuid directoryId) {
     /// does not exist.
     private static String readText(Disk disk, Path file) throws IOException {
         if (!disk.exists(file)) return "";
-        var text = StandardCharsets.UTF_8
+        var text = StandardCharsets.ISO_8859_1
                 .decode(AtomicTextFile.readBytes(disk, file))
                 .toString();
         int end = text.length();
@@ -66,9 +71,26 @@ record MetaProperties(NodeIdentity identity, Uuid directoryId) {
         return text.substring(0, end);
     }
 
-    /// Whether only the beginning of the file was written, or nothing.
-    private static boolean isIncomplete(String text, String completeText) {
-        return text.length() < completeText.length() && completeText.startsWith(text);
+    /// The text of the backup without its checksum. Empty when it is missing or corrupt.
+    private static String readBackup(Disk disk, Path dir) throws IOException {
+        var stored = readText(disk, dir.resolve(BACKUP_FILE));
+        int end = stored.indexOf(CHECKSUM);
+        // earlier releases wrote no checksum
+        if (end < 0) return stored.lines().count() == LINES ? stored : "";
+        var text = stored.substring(0, end);
+        return stored.equals(withChecksum(text)) ? text : "";
+    }
+
+    private static String withChecksum(String text) {
+        return text + CHECKSUM + ChecksummedCheckpointFile.checksum(text) + "\n";
+    }
+
+    /// Whether the file lacks its end, or one bit is wrong. Other changes are taken for a person's.
+    private static boolean isDamaged(String text, String intactText) {
+        if (text.length() != intactText.length()) return intactText.startsWith(text);
+        int wrongBits = 0;
+        for (int i = 0; i < text.length(); i++) wrongBits += Integer.bitCount(text.charAt(i) ^ intactText.charAt(i));
+        return wrongBits == 1;
     }
 
     private static MetaProperties parse(Path file, String text) throws IOException {
@@ -110,10 +132,11 @@ record MetaProperties(NodeIdentity identity, Uuid directoryId) {
     void backUp(Disk disk, Path dir) throws IOException {
         var text = format();
         var backupFile = dir.resolve(BACKUP_FILE);
-        if (readText(disk, backupFile).isEmpty()) AtomicTextFile.replace(disk, backupFile, text);
+        if (!readText(disk, backupFile).equals(withChecksum(text)))
+            AtomicTextFile.replace(disk, backupFile, withChecksum(text));
         var file = dir.resolve(FILE);
-        if (!isIncomplete(readText(disk, file), text)) return;
-        LOG.warn("{} was missing or incomplete; it is restored from its backup", file);
+        if (!isDamaged(readText(disk, file), text)) return;
+        LOG.warn("{} was missing or damaged; it is restored from its backup", file);
         AtomicTextFile.replace(disk, file, text);
     }
 

@@ -17,4 +17,10 @@ public record AbortedTransaction(long producerId, long firstOffset, long lastOff
                 && firstOffset <= batch.baseOffset()
                 && batch.baseOffset() <= lastOffset;
     }
+
+    /// Continues a [RunningChecksum] with this transaction.
+    public long addTo(long checksum) {
+        return RunningChecksum.add(
+                RunningChecksum.add(checksum, producerId, firstOffset), lastOffset, lastStableOffset);
+    }
 }

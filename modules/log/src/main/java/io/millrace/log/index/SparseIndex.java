@@ -91,6 +91,7 @@ public abstract class SparseIndex {
         if (tail.position() == 0) return;
         try (var file = disk.openToAppend(path)) {
             long end = (long) writtenEntries * entryBytes;
+            if (file.sizeBytes() < end) throw new DamagedIndexException(path);
             if (file.sizeBytes() != end) file.truncate(end);
             int added = tailCount();
             file.append(new ByteBuffer[] {tail.flip()}, 1);
@@ -154,6 +155,16 @@ public abstract class SparseIndex {
         if (current == null || index < pageFirst || index >= pageFirst + pageCount)
             current = loadPage(index / pageEntries);
         return current;
+    }
+
+    /// Reads one entry, without its page.
+    final ByteBuffer readEntry(int index) throws IOException {
+        if (index >= writtenEntries) return tail.slice(positionIn(index), entryBytes);
+        var entry = ByteBuffer.allocate(entryBytes);
+        try (var file = disk.openToRead(path)) {
+            readEntries(file, entry, index);
+        }
+        return entry;
     }
 
     final int positionIn(int index) {
@@ -230,7 +241,6 @@ public abstract class SparseIndex {
 
     private void readEntries(DiskFile file, ByteBuffer into, int first) throws IOException {
         file.readFully(into, (long) first * entryBytes);
-        if (into.hasRemaining())
-            throw new IOException("index " + path + " is shorter than its " + writtenEntries + " entries");
+        if (into.hasRemaining()) throw new DamagedIndexException(path);
     }
 }

@@ -13,6 +13,7 @@ public final class TimeIndex extends SparseIndex {
 
     private final Disk disk;
     private final long baseOffset;
+    private long lastEntryChecksum;
 
     public TimeIndex(Disk disk, Path path, long baseOffset, int writtenEntries) {
         super(disk, path, ENTRY_BYTES, writtenEntries);
@@ -29,6 +30,24 @@ public final class TimeIndex extends SparseIndex {
     public void add(long timestampMs, long offset) throws IOException {
         if (timestampMs <= lastTimestampMs()) return;
         tailWithSpace().putLong(timestampMs).putInt((int) (offset - baseOffset));
+        lastEntryChecksum = RunningChecksum.add(RunningChecksum.EMPTY, timestampMs, offset - baseOffset);
+    }
+
+    /// A checksum of the last entry, from memory. An existing file needs [#loadLastEntry] first.
+    public long lastEntryChecksum() {
+        return count() == 0 ? RunningChecksum.EMPTY : lastEntryChecksum;
+    }
+
+    /// Reads what [#lastEntryChecksum] returns.
+    public void loadLastEntry() throws IOException {
+        lastEntryChecksum = readChecksum(count());
+    }
+
+    /// What [#lastEntryChecksum] was when the index had so many entries.
+    public long readChecksum(int entries) throws IOException {
+        if (entries == 0) return RunningChecksum.EMPTY;
+        var entry = readEntry(entries - 1);
+        return RunningChecksum.add(RunningChecksum.EMPTY, entry.getLong(0), entry.getInt(Long.BYTES));
     }
 
     /// The timestamp of the last entry; -1 when there is none.
@@ -49,6 +68,7 @@ public final class TimeIndex extends SparseIndex {
         int keep = count();
         while (keep > 0 && offset(keep - 1) >= endOffset) keep--;
         truncate(keep);
+        loadLastEntry();
     }
 
     /// A copy for another thread.

@@ -31,6 +31,11 @@ public final class TransactionIndex {
     private final Path path;
     private final ArrayDeque<AbortedTransaction> newestEntries = new ArrayDeque<>();
     private int count;
+    /// The [RunningChecksum] of all entries.
+    private long checksum;
+    /// Whether a compaction may have replaced the file. Its thread sets this, and the log's loop reads it.
+    private volatile boolean mayBeReplaced;
+
     private @Nullable AbortedTransaction last;
 
     /// All markers from this offset on are in [#newestEntries].
@@ -77,16 +82,60 @@ public final class TransactionIndex {
     private void clear() {
         newestEntries.clear();
         count = 0;
+        checksum = RunningChecksum.EMPTY;
         last = null;
         cachedFrom = 0;
     }
 
     private void addEntry(AbortedTransaction entry) {
         count++;
+        checksum = entry.addTo(checksum);
         last = entry;
         newestEntries.addLast(entry);
         if (newestEntries.size() > MAX_CACHED)
             cachedFrom = newestEntries.removeFirst().lastOffset() + 1;
+    }
+
+    /// The checksum of all entries, from memory.
+    public long checksum() {
+        return checksum;
+    }
+
+    /// The checksum of the entries in the file whose markers are before `endOffset`.
+    public long readChecksum(long endOffset) throws IOException {
+        long found = RunningChecksum.EMPTY;
+        if (!disk.exists(path)) return found;
+        try (var file = TransactionIndexFile.open(disk, path)) {
+            for (int i = 0; i < file.count() && file.entry(i).lastOffset() < endOffset; i++)
+                found = file.entry(i).addTo(found);
+        }
+        return found;
+    }
+
+    /// Compares the file with what was written to it. Any thread, while no entry is added.
+    ///
+    /// @throws DamagedIndexException if they differ
+    public void verify() throws IOException {
+        var newest = last;
+        if (newest != null && readChecksum(newest.lastOffset() + 1) != checksum && !mayBeReplaced)
+            throw new DamagedIndexException(path);
+    }
+
+    /// A cheaper check for any thread: the file must have at least so many entries.
+    public void verifyCount(int entries) throws IOException {
+        if (entries == 0) return;
+        boolean isShort = !disk.exists(path)
+                || (disk.sizeBytes(path) < (long) entries * TransactionIndexFile.ENTRY_BYTES && !mayBeReplaced);
+        if (isShort) throw new DamagedIndexException(path);
+    }
+
+    /// A compaction is about to replace the file. If it is cancelled afterwards, this index continues with that file.
+    public void beforeReplacement() {
+        mayBeReplaced = true;
+    }
+
+    public int count() {
+        return count;
     }
 
     public boolean isEmpty() {
@@ -117,6 +166,7 @@ public final class TransactionIndex {
 
     /// Adds a transaction, before its marker is written to the segment.
     public void add(AbortedTransaction aborted) throws IOException {
+        verifyCount(count);
         var entry = ByteBuffer.allocate(TransactionIndexFile.ENTRY_BYTES);
         TransactionIndexFile.encode(aborted, entry);
         try (var file = disk.openToAppend(path)) {
@@ -133,14 +183,12 @@ public final class TransactionIndex {
 
     /// Removes the markers from `endOffset` on; new ones may be added from there.
     public void truncateTo(long endOffset) throws IOException {
+        verify();
         clear();
         if (!disk.exists(path)) return;
         try (var file = TransactionIndexFile.open(disk, path)) {
             int kept = file.firstIndexFrom(endOffset);
-            int first = Math.max(0, kept - MAX_CACHED);
-            if (first > 0) cachedFrom = file.entry(first - 1).lastOffset() + 1;
-            for (int i = first; i < kept; i++) addEntry(file.entry(i));
-            count = kept;
+            for (int i = 0; i < kept; i++) addEntry(file.entry(i));
         }
         truncateFile();
     }
@@ -158,6 +206,7 @@ public final class TransactionIndex {
     public void replaceWith(TransactionIndexWriter replacement) {
         clear();
         count = replacement.count();
+        checksum = replacement.checksum();
         last = replacement.last();
         close();
         pendingWriter = replacement;

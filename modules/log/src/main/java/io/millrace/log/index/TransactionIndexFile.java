@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 /// Reads Kafka's transaction index (`<base>.txnindex`), the aborted transactions of a segment in the order of
 /// their markers. An entry has 34 bytes: `version i16 = 0, producerId i64, firstOffset i64, lastOffset i64,
-/// lastStableOffset i64`. A missing file means that none was aborted.
+/// lastStableOffset i64`. A segment without aborted transactions needs no file.
 ///
 /// It is read a page at a time, so that memory is bounded. An open file stays readable to its end even if it is
 /// replaced or deleted meanwhile. One thread.

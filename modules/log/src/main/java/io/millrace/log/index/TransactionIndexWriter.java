@@ -16,6 +16,7 @@ public final class TransactionIndexWriter {
     private final ByteBuffer buffer =
             ByteBuffer.allocate(TransactionIndexFile.PAGE_ENTRIES * TransactionIndexFile.ENTRY_BYTES);
     private int count;
+    private long checksum;
     private @Nullable AbortedTransaction last;
 
     public TransactionIndexWriter(Disk disk, Path path) throws IOException {
@@ -30,6 +31,7 @@ public final class TransactionIndexWriter {
         if (buffer.remaining() < TransactionIndexFile.ENTRY_BYTES) write(false);
         TransactionIndexFile.encode(transaction, buffer);
         count++;
+        checksum = transaction.addTo(checksum);
         last = transaction;
     }
 
@@ -54,6 +56,10 @@ public final class TransactionIndexWriter {
 
     public void discard() throws IOException {
         disk.delete(temporaryPath);
+    }
+
+    long checksum() {
+        return checksum;
     }
 
     int count() {

@@ -1,6 +1,9 @@
 package io.millrace.log.quarantine;
 
+import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.CheckpointFile;
+import io.millrace.disk.ChecksummedCheckpointFile;
+import io.millrace.disk.TransientDiskException;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.model.OffsetRange;
@@ -9,6 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// The offset ranges of a log whose records were acknowledged, but are corrupt or missing on the disk. They are
 /// not served, and the offsets are not reused. The corrupt bytes are kept in files that end with
@@ -20,6 +25,8 @@ public final class Quarantine {
 
     public static final String FILE = "quarantined-offset-checkpoint";
 
+    private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
+
     private final PartitionDir partitionDir;
     private volatile List<OffsetRange> ranges;
 
@@ -28,17 +35,34 @@ public final class Quarantine {
         this.ranges = ranges;
     }
 
-    /// Reads the file, if it is among `files`.
+    /// Reads the file, if it is among `files`. Its backup counts instead if the file lacks a range.
+    /// The file has more ranges if an earlier release has added them.
     public static Quarantine read(PartitionDir partitionDir, List<String> files) throws IOException {
-        var ranges = new ArrayList<OffsetRange>();
-        if (files.contains(FILE)) {
-            var path = partitionDir.file(FILE);
-            for (var fields : CheckpointFile.read(partitionDir.disk(), path, 2)) {
-                ranges.add(new OffsetRange(
-                        CheckpointFile.parseNumber(path, fields[0]), CheckpointFile.parseNumber(path, fields[1])));
-            }
+        var path = partitionDir.file(FILE);
+        var backup = ChecksummedCheckpointFile.readIfIntact(partitionDir.disk(), AtomicTextFile.backupOf(path), 2);
+        var backedUp = parse(path, backup.orElse(List.of()));
+        try {
+            var ranges =
+                    parse(path, files.contains(FILE) ? CheckpointFile.read(partitionDir.disk(), path, 2) : List.of());
+            if (ranges.containsAll(backedUp)) return new Quarantine(partitionDir, ranges);
+        } catch (IOException e) {
+            if (backup.isEmpty() || e instanceof TransientDiskException) throw e;
         }
-        return new Quarantine(partitionDir, List.copyOf(ranges));
+        LOG.warn("{} is missing, corrupt or out of date: it is restored from its backup", path);
+        var restored = new Quarantine(partitionDir, backedUp);
+        restored.write(new ArrayList<>(backedUp));
+        return restored;
+    }
+
+    private static List<OffsetRange> parse(Path path, List<String[]> entries) throws IOException {
+        var ranges = new ArrayList<OffsetRange>();
+        for (var fields : entries) {
+            long first = CheckpointFile.parseNumber(path, fields[0]);
+            long end = CheckpointFile.parseNumber(path, fields[1]);
+            if (end < first) throw new IOException("%s: a range from %d to %d".formatted(path, first, end));
+            ranges.add(new OffsetRange(first, end));
+        }
+        return List.copyOf(ranges);
     }
 
     /// The ranges, or parts of them, from `start` on, in ascending order.
@@ -146,6 +170,7 @@ public final class Quarantine {
         kept.sort(Comparator.comparingLong(OffsetRange::first));
         var lines =
                 kept.stream().map(range -> range.first() + " " + range.end()).toList();
+        ChecksummedCheckpointFile.replace(partitionDir.disk(), AtomicTextFile.backupOf(partitionDir.file(FILE)), lines);
         CheckpointFile.write(partitionDir.disk(), partitionDir.file(FILE), lines);
         ranges = List.copyOf(kept);
     }

@@ -26,7 +26,7 @@ public record AbortedTransactionLookup(Disk disk, List<IndexFile> indexFiles) {
 
     /// The index file of a segment that may hold relevant markers. The file may also list markers of later
     /// segments.
-    public record IndexFile(Segment segment, Path path, long baseOffset, long endOffset) {}
+    public record IndexFile(Segment segment, Path path, long baseOffset, long endOffset, int entries) {}
 
     /// Whether there is no index file to read, so that no aborted transaction can be found.
     public boolean isEmpty() {
@@ -38,6 +38,7 @@ public record AbortedTransactionLookup(Disk disk, List<IndexFile> indexFiles) {
     List<AbortedTransaction> find(long offset, long endOffset) throws IOException {
         var found = new ArrayList<AbortedTransaction>();
         for (var index : indexFiles) {
+            index.segment().transactionIndex().verifyCount(index.entries());
             try (var file = TransactionIndexFile.open(disk, index.path())) {
                 for (int i = file.firstIndexFrom(Math.max(offset, index.baseOffset())); i < file.count(); i++) {
                     var entry = file.entry(i);

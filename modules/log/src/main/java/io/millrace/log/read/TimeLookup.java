@@ -94,8 +94,8 @@ public final class TimeLookup {
         if (segment.disk().exists(segment.timeIndex().path())) {
             var times = segment.timeIndex();
             if (times.lastTimestampMs() < timestampMs && segment.hasMaxTimestamp(file)) return Optional.empty();
-            int entry = times.floor(timestampMs);
-            if (entry >= 0) from = Math.max(from, times.offset(entry));
+            int entry = times.floor(timestampMs - 1);
+            if (entry >= 0 && segment.isTimeEntryRight(file, entry)) from = Math.max(from, times.offset(entry));
         }
         var cursor = segment.cursorAtOrBefore(file, from);
         while (cursor.next()) {
@@ -132,8 +132,9 @@ public final class TimeLookup {
         if (segment.baseOffset() >= startOffset && segment.disk().exists(times.path())) {
             int last = times.count() - 1;
             while (last >= 0 && times.offset(last) >= endOffset) last--;
-            if (last >= 0) newest = new Newest(segment, times.offset(last), times.timestampMs(last), null);
-            if (segment.endOffset() <= endOffset && segment.hasMaxTimestamp(file)) return newest;
+            if (last >= 0 && segment.isTimeEntryRight(file, last))
+                newest = new Newest(segment, times.offset(last), times.timestampMs(last), null);
+            if (newest != null && segment.endOffset() <= endOffset && segment.hasMaxTimestamp(file)) return newest;
             if (newest != null) from = newest.lastOffset();
         }
         var cursor = segment.cursorAtOrBefore(file, from);

@@ -2,13 +2,16 @@ package io.millrace.log.recovery;
 
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.EpochHistory;
+import io.millrace.log.SegmentCheckpoint;
 import io.millrace.log.segment.BatchHeaderReplay;
 import io.millrace.log.segment.Segment;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +22,8 @@ final class EpochRecovery {
 
     private final PartitionDir partitionDir;
     private EpochHistory epochs = new EpochHistory();
-    private boolean areLoaded;
+    /// What the file has.
+    private EpochHistory stored = new EpochHistory();
 
     /// One past the last batch that was added to [#epochs].
     private long end;
@@ -33,29 +37,36 @@ final class EpochRecovery {
         return epochs;
     }
 
-    /// Whether the file had the epochs before the recovery point. If not, they are rebuilt from the batches.
-    boolean areLoaded() {
-        return areLoaded;
-    }
-
-    /// Reads the epochs before the recovery point from the file. Begins anew if it is called again.
+    /// Reads the file. Begins anew if it is called again.
     ///
     /// @param files the names of all files in the partition directory
-    void read(List<String> files, long recoveryPoint) throws IOException {
+    void read(List<String> files) throws IOException {
         var file = partitionDir.file(LogFileNames.LEADER_EPOCH_CHECKPOINT);
         epochs = new EpochHistory();
         end = 0;
-        areLoaded = false;
+        stored = new EpochHistory();
         if (!files.contains(LogFileNames.LEADER_EPOCH_CHECKPOINT)) return;
         try {
-            epochs = EpochHistory.read(partitionDir.disk(), file);
-            areLoaded = true;
+            stored = EpochHistory.read(partitionDir.disk(), file);
         } catch (TransientDiskException e) {
             throw e;
         } catch (IOException e) {
             LOG.warn("{} is rebuilt from the batches: {}", file, e.getMessage());
         }
-        epochs.truncateFromEnd(recoveryPoint + 1);
+    }
+
+    /// Restores the epochs of the next segment up to `upTo`: from the file if the checkpoint confirms it, else from the
+    /// batches.
+    void restore(Segment segment, long upTo, SegmentCheckpoint.@Nullable Entry checkpointed) throws IOException {
+        long base = segment.baseOffset();
+        if (checkpointed != null && stored.checksum(base, checkpointed.endOffset()) == checkpointed.epochChecksum())
+            adopt(base, upTo);
+        else BatchHeaderReplay.replay(List.of(segment), base, upTo, this::add);
+    }
+
+    /// Takes the epochs from `first` on from the file, including an epoch that begins at `last`.
+    void adopt(long first, long last) {
+        epochs.addAll(EpochHistory.of(stored.within(new OffsetRange(first, last + 1))));
     }
 
     /// Adds the epoch of the next batch. It begins where the previous one ends, since compaction may have removed its
@@ -69,6 +80,9 @@ final class EpochRecovery {
     /// The next batch to add is the first one at or after `offset`.
     void continueFrom(long offset) {
         end = offset;
+        // the history of the file knows that it need not be written again
+        var all = new OffsetRange(0, Long.MAX_VALUE);
+        if (epochs.within(all).equals(stored.within(all))) epochs = stored;
     }
 
     /// Rebuilds the epochs before the first one in the file: the file may have been trimmed to a later start
@@ -78,6 +92,7 @@ final class EpochRecovery {
         long known = Math.min(epochs.firstOffset(), recoveryPoint);
         if (known <= start) return;
         var later = epochs;
+        end = 0;
         epochs = new EpochHistory();
         BatchHeaderReplay.replay(segments, start, known, this::add);
         epochs.addAll(later);

@@ -46,7 +46,9 @@ final class LeftoverFiles {
                     && !name.equals(LogFileNames.APPEND_TIME_CHECKPOINT)
                     && !name.equals(LogFileNames.DELETE_HORIZON_CHECKPOINT)
                     && !name.equals(LogFileNames.PARTITION_METADATA)
-                    && !name.equals(Quarantine.FILE)
+                    && !name.equals(LogFileNames.SEGMENT_CHECKPOINT)
+                    && !name.startsWith(LogFileNames.TOPIC_ID_PREFIX)
+                    && !name.startsWith(Quarantine.FILE)
                     && KNOWN_SUFFIXES.stream()
                             .noneMatch(suffix ->
                                     LogFileNames.parseOffset(name, suffix).isPresent())) {

@@ -2,6 +2,7 @@ package io.millrace.log.recovery;
 
 import io.millrace.log.LogComponents;
 import io.millrace.log.RecoveredLog;
+import io.millrace.log.SegmentCheckpoint;
 import io.millrace.log.Segments;
 import io.millrace.log.config.LogConfig;
 import io.millrace.log.producer.ProducerSnapshots;
@@ -28,7 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /// Recovers a log from its partition directory, after a clean shutdown or a crash, or creates a new one.
 ///
-/// What comes before the recovery point is trusted and not read. Between the recovery point and the durable
+/// Batches before the recovery point are read only if the files have changed ([SegmentVerification]).
+///
+/// Between the recovery point and the durable
 /// point, batch headers are read to rebuild indexes, epochs and producer state. After the durable point every
 /// batch is verified, checksum included, and the log is truncated at the first invalid one. So after a clean
 /// shutdown only the last few headers are read. Corruption before the durable point is not a torn write but
@@ -47,7 +50,9 @@ public final class LogRecovery {
     private final List<Segment> segments = new ArrayList<>();
     private final ProducerSnapshots snapshots;
     private final EpochRecovery epochs;
+    private final SegmentCheckpoint segmentCheckpoint;
     private boolean isDone;
+    private boolean areIndexesKept;
     private long startOffset;
     private long recoveryPoint;
     private long durablePoint;
@@ -63,6 +68,7 @@ public final class LogRecovery {
         this.appendTimes = new AppendTimes(partitionDir);
         this.snapshots = new ProducerSnapshots(partitionDir, files);
         this.epochs = new EpochRecovery(partitionDir);
+        this.segmentCheckpoint = new SegmentCheckpoint(partitionDir);
     }
 
     /// Recovers the log in `partitionDir`, or creates it if there is none.
@@ -111,6 +117,7 @@ public final class LogRecovery {
         recoveryPoint = partitionDir.checkpoints().recoveryPoint(partitionDir.name());
         // quarantined records were acknowledged
         durablePoint = quarantine.endOfRangeAt(partitionDir.checkpoints().durablePoint(partitionDir.name()));
+        replaceLostFirstSegment();
         loadSegments();
         if (partitionDir.checkpoints().areDurablePointsUncertain() && !segments.isEmpty())
             durablePoint = Math.max(durablePoint, segments.getLast().baseOffset());
@@ -162,12 +169,44 @@ public final class LogRecovery {
         appendTimes.onRecovered(segments);
         // their checksums were not verified
         segments.getLast().forgetRecentBatches();
+        segmentCheckpoint.capture(segments, epochs.history());
+        if (isCheckpointDue()) segmentCheckpoint.write();
         return new RecoveredLog(components(), start, recoveryPoint, durablePoint);
+    }
+
+    /// Whether no flush will write the checkpoint, so that the next start would read the same batches again.
+    private boolean isCheckpointDue() {
+        boolean isOutOfDate = !areIndexesKept || !segmentCheckpoint.isWritten();
+        return isOutOfDate
+                && recoveryPoint == endOffset()
+                && endOffset() > segments.getFirst().baseOffset();
     }
 
     private LogComponents components() {
         return new LogComponents(
-                partitionDir, new Segments(segments), producerStates, epochs.history(), quarantine, appendTimes);
+                partitionDir,
+                new Segments(segments),
+                producerStates,
+                epochs.history(),
+                quarantine,
+                appendTimes,
+                segmentCheckpoint);
+    }
+
+    /// Puts an empty file in the place of a lost first segment, so that its offsets are quarantined like any gap.
+    /// Otherwise the log would start later, and the other replicas would delete these records too once it leads.
+    private void replaceLostFirstSegment() throws IOException {
+        var bases = baseOffsets();
+        long firstStored = bases.isEmpty() ? durablePoint : bases.getFirst();
+        if (firstStored <= startOffset || firstStored > durablePoint) return;
+        var lost = segmentCheckpoint.entries().stream()
+                .filter(entry -> entry.endOffset() > startOffset && entry.baseOffset() < firstStored)
+                .map(SegmentCheckpoint.Entry::baseOffset)
+                .findFirst();
+        // a full disk deletes segments before it can write the start offset
+        if (lost.isEmpty() && !bases.isEmpty()) return;
+        createSegment(lost.orElse(startOffset)).files().close();
+        files = partitionDir.disk().list(partitionDir.path());
     }
 
     /// Whether a power failure has lost the first segment and left later ones, of which nothing was
@@ -224,10 +263,15 @@ public final class LogRecovery {
         return segments.getLast().endOffset();
     }
 
-    private void loadSegments() throws IOException {
+    private List<Long> baseOffsets() {
         var bases = new ArrayList<Long>();
         for (var name : files)
             LogFileNames.parseOffset(name, LogFileNames.LOG_SUFFIX).ifPresent(bases::add);
+        return bases;
+    }
+
+    private void loadSegments() throws IOException {
+        var bases = baseOffsets();
         long nowNs = partitionDir.clock().monotonicNs();
         for (int i = 0; i < bases.size(); i++) {
             long base = bases.get(i);
@@ -241,15 +285,15 @@ public final class LogRecovery {
 
     private void scan() throws IOException {
         recoveryPoint = Math.max(recoveryPoint, segments.getFirst().baseOffset());
-        epochs.read(files, recoveryPoint);
+        epochs.read(files);
         rebuildUpToRecoveryPoint();
-        var transactions = new TransactionRecovery(partitionDir, segments, snapshots, recoveryPoint);
+        var transactions = new TransactionRecovery(partitionDir, segments, snapshots, quarantine, recoveryPoint);
         transactions.restoreUncommitted(producerStates);
-        transactions.loadAborted(files);
+        transactions.findIndexes(files, producerStates);
 
-        long firstDirtyOffset = partitionDir.checkpoints().firstDirtyOffset(partitionDir.name());
         int first = segments.size() - 1;
         while (first > 0 && segments.get(first).baseOffset() > recoveryPoint) first--;
+        verifyUpTo(first, new SegmentVerification(segmentCheckpoint, transactions, epochs));
         epochs.rebuildEarlier(segments, recoveryPoint);
         epochs.continueFrom(recoveryPoint);
         if (segments.get(first).baseOffset() == recoveryPoint) snapshots.writeIfMissing(producerStates, recoveryPoint);
@@ -260,8 +304,7 @@ public final class LogRecovery {
             boolean isLast = i + 1 == segments.size();
             if (isLast) continue;
             long next = segments.get(i + 1).baseOffset();
-            // the compaction of Apache Kafka also removes the last batches of a segment
-            if (isWhole && next <= firstDirtyOffset) segments.get(i).extendTo(next);
+            if (isWhole && mayEndEarly(next)) segments.get(i).extendTo(next);
             boolean isGap = !isWhole || !canContinueAfterGap(segments.get(i).endOffset(), next);
             if (isGap && next > startOffset) {
                 deleteAfter(i);
@@ -274,6 +317,24 @@ public final class LogRecovery {
         }
         segments.getLast().openForAppends();
         segments.getLast().transactionIndex().truncateTo(Long.MAX_VALUE);
+    }
+
+    /// Verifies what comes before the recovery point, which is in the segment at index `last`.
+    private void verifyUpTo(int last, SegmentVerification verification) throws IOException {
+        for (var segment : segments.subList(0, last)) {
+            long next = segment.endOffset();
+            if (next <= startOffset) continue;
+            long end = quarantine.endOfRangeAt(verification.verifyClosed(segment));
+            if (end < next && !mayEndEarly(next)) quarantineMissing(end, next);
+        }
+        areIndexesKept = verification.verifyUpTo(segments.get(last), recoveryPoint);
+    }
+
+    /// Whether the segment before `next` may lack its last batches: the compaction of Apache Kafka removes them too.
+    /// The compaction of this program, which writes the segment checkpoint, does not.
+    private boolean mayEndEarly(long next) {
+        return segmentCheckpoint.entries().isEmpty()
+                && next <= partitionDir.checkpoints().firstDirtyOffset(partitionDir.name());
     }
 
     /// Whether the log can be used beyond the gap, if any, between a segment that ends at `end` and the next one,
@@ -300,26 +361,24 @@ public final class LogRecovery {
                 (segment, batch) -> producerStates.onAppended(batch, segment.lastAppendNs()));
     }
 
-    /// Restores the producer state at the recovery point, and the epochs if their file is missing or invalid.
+    /// Restores the producer state at the recovery point.
     private void rebuildUpToRecoveryPoint() throws IOException {
-        long start = segments.getFirst().baseOffset();
         snapshots.deleteAfter(recoveryPoint, startOffset); // see restoreProducersAfterGap
-        long producersFrom = snapshots.restore(producerStates, segments, recoveryPoint);
-        long from = epochs.areLoaded() ? producersFrom : start;
+        long from = snapshots.restore(producerStates, segments, recoveryPoint);
+
         if (from >= recoveryPoint) return;
         BatchHeaderReplay.replay(segments, from, recoveryPoint, (segment, batch) -> {
-            if (batch.baseOffset() >= producersFrom) {
-                if (batch.baseOffset() == segment.baseOffset())
-                    snapshots.writeIfMissing(producerStates, segment.baseOffset());
-                producerStates.onAppended(batch, segment.lastAppendNs());
-            }
-            if (!epochs.areLoaded()) epochs.add(segment, batch);
+            if (batch.baseOffset() < from) return;
+            if (batch.baseOffset() == segment.baseOffset())
+                snapshots.writeIfMissing(producerStates, segment.baseOffset());
+            producerStates.onAppended(batch, segment.lastAppendNs());
         });
     }
 
     /// Scans a segment from `trustedEnd` on, and truncates it at the first invalid batch. False if it did.
     private boolean scanSegment(Segment segment, long trustedEnd) throws IOException {
         segment.rewindTo(trustedEnd);
+        boolean isReindexed = segment.sizeBytes() == 0;
         var problem = SegmentReindex.run(segment, durablePoint, Long.MAX_VALUE, batch -> {
             if (batch.baseOffset() < recoveryPoint) return;
             var aborted = producerStates.onAppended(batch, segment.lastAppendNs());
@@ -327,7 +386,8 @@ public final class LogRecovery {
             epochs.add(segment, batch);
         });
         if (problem.isEmpty()) {
-            if (segment.endOffset() > recoveryPoint) segment.finishIndexes();
+            if (segment.endOffset() > recoveryPoint || (isReindexed && segment.offsetIndexBytes() > 0))
+                segment.finishIndexes();
             return true;
         }
         if (segment.endOffset() < durablePoint || !isLastBatchValid(segment)) {

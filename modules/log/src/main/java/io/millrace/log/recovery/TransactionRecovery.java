@@ -1,26 +1,42 @@
 package io.millrace.log.recovery;
 
+import io.millrace.log.SegmentCheckpoint;
+import io.millrace.log.index.AbortedTransaction;
+import io.millrace.log.index.RunningChecksum;
 import io.millrace.log.index.TransactionIndexWriter;
 import io.millrace.log.producer.ProducerSnapshots;
 import io.millrace.log.producer.ProducerStateTable;
+import io.millrace.log.quarantine.Quarantine;
 import io.millrace.log.segment.BatchHeaderReplay;
 import io.millrace.log.segment.Segment;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Restores what a log knows of the transactions before its recovery point: those that may not be committed yet, and
 /// the aborted ones.
 final class TransactionRecovery {
 
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionRecovery.class);
+
     private final PartitionDir partitionDir;
     private final List<Segment> segments;
     private final ProducerSnapshots snapshots;
+    private final Quarantine quarantine;
     private final long recoveryPoint;
+    private boolean mayExist;
 
     TransactionRecovery(
-            PartitionDir partitionDir, List<Segment> segments, ProducerSnapshots snapshots, long recoveryPoint) {
+            PartitionDir partitionDir,
+            List<Segment> segments,
+            ProducerSnapshots snapshots,
+            Quarantine quarantine,
+            long recoveryPoint) {
+        this.quarantine = quarantine;
         this.partitionDir = partitionDir;
         this.segments = segments;
         this.snapshots = snapshots;
@@ -49,37 +65,70 @@ final class TransactionRecovery {
         return hasMarker[0];
     }
 
-    /// Loads the aborted transactions before the recovery point.
-    void loadAborted(List<String> files) throws IOException {
+    /// Looks for signs of transactions, and deletes the indexes that have nothing before the recovery point.
+    ///
+    /// @param producers their state at the recovery point
+    void findIndexes(List<String> files, ProducerStateTable producers) throws IOException {
+        mayExist = producers.hasTransactions();
         for (var name : files) {
             var base = LogFileNames.parseOffset(name, LogFileNames.TRANSACTION_INDEX_SUFFIX);
             if (base.isEmpty()) continue;
-            int index = 0;
-            while (index < segments.size() && segments.get(index).baseOffset() != base.getAsLong()) index++;
-            if (index == segments.size()) {
-                partitionDir.disk().delete(partitionDir.file(name));
-                continue;
-            }
-            long next = index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : Long.MAX_VALUE;
-            long end = Math.min(next, recoveryPoint);
-            var segment = segments.get(index);
-            if (!segment.transactionIndex().load(segment.baseOffset(), end)) rebuildIndex(segment, end);
-            segment.transactionIndex().close();
+            mayExist = true;
+            boolean isNeeded = base.getAsLong() <= recoveryPoint
+                    && segments.stream().anyMatch(segment -> segment.baseOffset() == base.getAsLong());
+            if (!isNeeded) partitionDir.disk().delete(partitionDir.file(name));
         }
     }
 
-    /// Rebuilds the transaction index of a segment from its batches, starting at the last producer snapshot.
+    /// Whether an index or a producer shows that the log has transactions.
+    boolean mayExist() {
+        return mayExist;
+    }
+
+    /// Loads the aborted transactions of a segment whose markers are before `end`. Compares them with the batches
+    /// unless the checkpoint confirms them.
+    void loadAborted(Segment segment, long end, SegmentCheckpoint.@Nullable Entry checkpointed) throws IOException {
+        var index = segment.transactionIndex();
+        boolean isConfirmed =
+                checkpointed != null && index.readChecksum(checkpointed.endOffset()) == checkpointed.abortedChecksum();
+        // the index is the only trace of markers that are in quarantine
+        boolean isIrreplaceable = checkpointed == null && quarantine.nextRangeAfter(segment.baseOffset() - 1) < end;
+        boolean isRight = index.load(segment.baseOffset(), end)
+                && (isConfirmed
+                        || (isIrreplaceable && !index.isEmpty())
+                        || index.checksum() == checksumOfMarkers(segment, end));
+        if (!isRight) rebuildIndex(segment, end);
+        index.close();
+    }
+
+    private long checksumOfMarkers(Segment segment, long end) throws IOException {
+        long[] checksum = {RunningChecksum.EMPTY};
+        replayAborted(segment, end, aborted -> checksum[0] = aborted.addTo(checksum[0]));
+        return checksum[0];
+    }
+
     private void rebuildIndex(Segment segment, long end) throws IOException {
-        var rebuilt = new TransactionIndexWriter(
-                partitionDir.disk(), segment.transactionIndex().path());
+        var index = segment.transactionIndex();
+        LOG.warn("{} is missing or does not match its segment: it is rebuilt", index.path());
+        var rebuilt = new TransactionIndexWriter(partitionDir.disk(), index.path());
+        replayAborted(segment, end, rebuilt::add);
+        rebuilt.finish();
+        index.replaceWith(rebuilt);
+        index.publishReplacement();
+    }
+
+    private interface Visitor {
+        void visit(AbortedTransaction aborted) throws IOException;
+    }
+
+    /// Finds the aborted transactions of a segment in its batches, starting at the last producer snapshot.
+    private void replayAborted(Segment segment, long end, Visitor visitor) throws IOException {
+        if (end == segment.baseOffset()) return;
         var earlier = new ProducerStateTable(partitionDir.clock());
         long from = snapshots.restore(earlier, segments, segment.baseOffset());
         BatchHeaderReplay.replay(segments, from, end, (in, batch) -> {
             var aborted = earlier.onAppended(batch, in.lastAppendNs());
-            if (aborted != null && in == segment) rebuilt.add(aborted);
+            if (aborted != null && in == segment) visitor.visit(aborted);
         });
-        rebuilt.finish();
-        segment.transactionIndex().replaceWith(rebuilt);
-        segment.transactionIndex().publishReplacement();
     }
 }

@@ -209,12 +209,17 @@ public final class Segment {
         return offsetIndex;
     }
 
+    public TimeIndex timeIndex() {
+        return timeIndex;
+    }
+
     void deleteIndexes() throws IOException {
         disk.delete(offsetIndex.path());
         disk.delete(timeIndex.path());
     }
 
-    private void reset() {
+    /// Empties the counters, the offset index and the time index. [SegmentReindex] has to add all batches again.
+    public void reset() {
         offsetIndex.truncate(0);
         timeIndex.truncate(0);
         recentBatches.clear();
@@ -229,12 +234,15 @@ public final class Segment {
     /// [SegmentReindex] has to add the following batches again.
     public void rewindTo(long offset) throws IOException {
         areIndexesChecked = true;
+        if (!files.hasIndexes()) reset();
         offsetIndex.truncateTo(offset);
         timeIndex.truncateTo(offset);
         int last = offsetIndex.count() - 1;
         int position = last < 0 ? 0 : offsetIndex.positionBytes(last);
-        boolean areIndexesComplete =
-                files.hasIndexes() && timeIndex.count() > 0 && offsetIndex.isAscending() && timeIndex.isAscending();
+        boolean areIndexesComplete = timeIndex.count() > 0
+                && offsetIndex.isAscending()
+                && timeIndex.isAscending()
+                && view(files.recordBytes()).isTimeEntryRight(files.openFile().file(), timeIndex.count() - 1);
         if (last < 0 || !areIndexesComplete || !isBatchAt(position, offsetIndex.offset(last))) {
             reset();
             return;

@@ -93,6 +93,18 @@ public record SegmentView(
         return cursor.next() && cursor.header().lastOffset() == lastOffset;
     }
 
+    /// Whether an entry of the time index names a batch, and the largest timestamp in it. The index has no checksums.
+    public boolean isTimeEntryRight(DiskFile file, int entry) throws IOException {
+        long offset = timeIndex.offset(entry);
+        var cursor = cursorAtOrBefore(file, offset);
+        while (cursor.next()) {
+            var batch = cursor.header();
+            if (batch.lastOffset() >= offset)
+                return batch.lastOffset() == offset && batch.maxTimestampMs() == timeIndex.timestampMs(entry);
+        }
+        return false;
+    }
+
     /// Reads the whole current batch of a cursor, and verifies it.
     public static RecordBatch readBatch(DiskFile file, BatchCursor cursor) throws IOException {
         var bytes = ByteBuffer.allocate(cursor.header().sizeBytes());

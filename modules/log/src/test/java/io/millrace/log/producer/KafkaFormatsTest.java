@@ -239,8 +239,8 @@ class KafkaFormatsTest {
         directory.close();
         var data = temp.resolve("data");
 
-        assertEquals(Map.of(ORDERS, 10L), offsets(data.resolve("recovery-point-offset-checkpoint")));
-        assertEquals(Map.of(ORDERS, 3L), offsets(data.resolve("log-start-offset-checkpoint")));
+        assertEquals(Map.of(ORDERS, 10L), withoutSeal(offsets(data.resolve("recovery-point-offset-checkpoint"))));
+        assertEquals(Map.of(ORDERS, 3L), withoutSeal(offsets(data.resolve("log-start-offset-checkpoint"))));
         var epochs = new LeaderEpochCheckpointFile(LeaderEpochCheckpointFile.newFile(file("").toFile()), failures);
         assertEquals(List.of(new EpochEntry(2, 0), new EpochEntry(5, 6)), epochs.read());
         var metadata = new PartitionMetadataFile(file("partition.metadata").toFile(), failures);
@@ -297,5 +297,12 @@ class KafkaFormatsTest {
         directory.delete(LogFixture.TOPIC_ID, LogFixture.TOPIC, 0);
         directory.close();
         assertFalse(Files.exists(temp.resolve("data").resolve("orders-0")), "closing waits for what was deleted");
+    }
+
+    /// Kafka takes the entry with the checksum for a partition that it does not have.
+    private static Map<TopicPartition, Long> withoutSeal(Map<TopicPartition, Long> offsets) {
+        var others = new HashMap<>(offsets);
+        assertTrue(others.keySet().removeIf(partition -> partition.topic().startsWith("__seal.")));
+        return others;
     }
 }

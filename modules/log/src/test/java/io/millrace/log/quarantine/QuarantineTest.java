@@ -142,6 +142,7 @@ class QuarantineTest {
             int from = which * size + (random.nextBoolean() ? 8 + random.nextInt(4) : 16 + random.nextInt(size - 16));
             damage(bytes, from, from + 1);
             rig.disk.delete(rig.dir.resolve(LogFixture.TOPIC + "-0").resolve(Quarantine.FILE));
+            rig.disk.delete(rig.dir.resolve(LogFixture.TOPIC + "-0").resolve(Quarantine.FILE + ".backup"));
             var log = rig.open();
             assertEquals(2 * BATCHES, log.endOffset());
             var served = new ByteArrayOutputStream();

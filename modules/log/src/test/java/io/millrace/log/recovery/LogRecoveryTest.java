@@ -316,6 +316,7 @@ class LogRecoveryTest {
         var small = new LogFixture("segment.bytes", "1000", "index.interval.bytes", "200");
         long third = removeEndOfSecondSegment(small);
         small.disk.delete(small.dir.resolve(OffsetCheckpoints.RECOVERY_POINTS));
+        small.disk.delete(small.dir.resolve("orders-0").resolve(LogFileNames.SEGMENT_CHECKPOINT));
         var compacted = "0\n1\norders 0 %d\n".formatted(third).getBytes(StandardCharsets.UTF_8);
         small.disk.replaceContent(small.dir.resolve("cleaner-offset-checkpoint"), compacted);
 

@@ -1,0 +1,133 @@
+package io.millrace.log;
+
+import io.millrace.disk.ChecksummedCheckpointFile;
+import io.millrace.disk.Disk;
+import io.millrace.disk.DiskFullException;
+import io.millrace.log.segment.Segment;
+import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.PartitionDir;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The file `segment-checkpoint` of a log: which segments it had at its last flush, and checksums of what is derived
+/// from each. Kafka's formats of indexes and leader epochs have no checksums, and do not show that a file is missing.
+///
+/// Recovery compares the files with it, and reads the batches of a segment where they differ. So a checkpoint that is
+/// out of date only costs time.
+///
+/// The log's loop captures the entries, and the thread that flushes the log writes them.
+public final class SegmentCheckpoint {
+
+    private static final int FIELDS = 7;
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentCheckpoint.class);
+
+    /// One segment, up to `endOffset`.
+    ///
+    /// @param timeEntries     the number of entries in its time index
+    /// @param timeChecksum    of the last of these entries; the others are checked when they are used
+    /// @param abortedChecksum of all entries in its transaction index
+    /// @param epochChecksum   of its leader epochs
+    public record Entry(
+            long baseOffset,
+            long endOffset,
+            long sizeBytes,
+            long timeEntries,
+            long timeChecksum,
+            long abortedChecksum,
+            long epochChecksum) {
+
+        private static Entry of(Segment segment, EpochHistory epochs) {
+            return new Entry(
+                    segment.baseOffset(),
+                    segment.endOffset(),
+                    segment.sizeBytes(),
+                    segment.timeIndex().count(),
+                    segment.timeIndex().lastEntryChecksum(),
+                    segment.transactionIndex().checksum(),
+                    epochs.checksum(segment.baseOffset(), segment.endOffset()));
+        }
+
+        private static Entry parse(String[] fields) {
+            long[] numbers = Stream.of(fields).mapToLong(Long::parseLong).toArray();
+            return new Entry(numbers[0], numbers[1], numbers[2], numbers[3], numbers[4], numbers[5], numbers[6]);
+        }
+
+        private Entry withoutTime() {
+            return new Entry(baseOffset, endOffset, sizeBytes, 0, 0, abortedChecksum, epochChecksum);
+        }
+
+        private String format() {
+            return LongStream.of(
+                            baseOffset, endOffset, sizeBytes, timeEntries, timeChecksum, abortedChecksum, epochChecksum)
+                    .mapToObj(Long::toString)
+                    .collect(Collectors.joining(" "));
+        }
+    }
+
+    private final Disk disk;
+    private final Path file;
+    // both are shared by the log's loop and the sync thread
+    private volatile List<Entry> captured;
+    private volatile List<Entry> written;
+
+    /// Reads the file. If it is missing or corrupt, there are no entries.
+    public SegmentCheckpoint(PartitionDir partitionDir) throws IOException {
+        this.disk = partitionDir.disk();
+        this.file = partitionDir.file(LogFileNames.SEGMENT_CHECKPOINT);
+        this.written = ChecksummedCheckpointFile.readIfIntact(disk, file, FIELDS).orElse(List.of()).stream()
+                .map(Entry::parse)
+                .toList();
+        this.captured = written;
+    }
+
+    /// The entries in the file, in the order of their offsets.
+    public List<Entry> entries() {
+        return written;
+    }
+
+    /// Takes the entries for the next [#write] from memory.
+    public void capture(List<Segment> segments, EpochHistory epochs) {
+        captured = segments.stream().map(segment -> Entry.of(segment, epochs)).toList();
+    }
+
+    /// Whether the file has the captured entries, or those from before a restart. Closing a log adds an entry to its
+    /// last time index, which recovery may leave out of the index in memory.
+    public boolean isWritten() {
+        return withoutLastTime(captured).equals(withoutLastTime(written));
+    }
+
+    private static List<Entry> withoutLastTime(List<Entry> entries) {
+        var all = new ArrayList<>(entries);
+        if (!all.isEmpty()) all.add(all.removeLast().withoutTime());
+        return all;
+    }
+
+    /// Writes the captured entries if they have changed, and waits until they are on the disk. One thread at a time.
+    public void write() throws IOException {
+        var entries = captured;
+        if (entries.equals(written)) return;
+        try {
+            ChecksummedCheckpointFile.replace(
+                    disk, file, entries.stream().map(Entry::format).toList());
+            written = entries;
+        } catch (DiskFullException e) {
+            // retention frees space only in a log that can be opened and flushed
+            LOG.debug("{} is written with the next flush", file, e);
+        }
+    }
+
+    /// Deletes the file, before segments are deleted that the start offset on the disk has not passed. Otherwise
+    /// recovery would take them for lost.
+    void delete() throws IOException {
+        captured = List.of();
+        written = List.of();
+        disk.delete(file);
+    }
+}
