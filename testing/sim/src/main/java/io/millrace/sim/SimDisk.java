@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated file system with a page cache, for crash and fault tests. A seed drives it.
@@ -214,6 +215,29 @@ public final class SimDisk implements Disk {
     private void replace(Path path, @Nullable SimInode inode) {
         if (inode == null) root.remove(SimPaths.name(path));
         else root.put(SimPaths.name(path), inode);
+    }
+
+    /// All files in and below a directory, without a disk operation.
+    public List<Path> filesBelow(Path directory) {
+        if (!(paths.find(directory) instanceof SimDirectory names)) return List.of();
+        return names.list().stream()
+                .map(directory::resolve)
+                .flatMap(path -> hasDirectory(path) ? filesBelow(path).stream() : Stream.of(path))
+                .toList();
+    }
+
+    /// Replaces a file, or deletes it if `bytes` is null, also on the disk. No process may be running.
+    public void replaceFile(Path file, @Nullable ByteBuffer bytes) throws IOException {
+        var directory = paths.parent(file);
+        directory.remove(SimPaths.name(file));
+        if (bytes != null) {
+            var content = new SimFileContent(clock.wallMs());
+            content.write(bytes.duplicate(), 0, clock.wallMs());
+            content.sync();
+            directory.put(SimPaths.name(file), content);
+        }
+        directory.sync();
+        paths.forget();
     }
 
     /// Corrupts a file silently: inverts one bit.

@@ -152,6 +152,7 @@ public final class ClusterSimulation implements Simulation {
         nemesis.start();
         if (scenario == ClusterScenario.DISKS)
             new SecondDiskFaults(simulation, nodes, invariantChecker, random.split(), faultPhaseMs).start();
+        if (random.nextBoolean()) nodes.forEach(node -> new FileFaults(node, random.split(), faultPhaseMs).start());
         runFor(faultPhaseMs);
         nemesis.healAll();
         boolean isStoreDown = tiering != null && tiering.mayStayDown();

@@ -2,12 +2,16 @@ package io.millrace.sim.scenario;
 
 import io.millrace.log.Log;
 import io.millrace.log.producer.ProducerStateTable;
+import io.millrace.log.read.TimeLookup;
 import io.millrace.logdir.Durability;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.sim.InvariantViolation;
+import io.millrace.wire.KafkaRecordReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +51,7 @@ final class ExpectedLogCheck {
         expected.endOffset = end;
         expected.writtenEnd = end;
         checkEpochs();
+        checkTimes();
         checkProducerState();
     }
 
@@ -132,6 +137,35 @@ final class ExpectedLogCheck {
         }
         if (epochs.latest() > expected.leaderEpoch)
             throw violation("R4", "the epoch history has an unknown leader epoch: " + epochs);
+    }
+
+    /// A look-up by time must find each batch whose timestamp is later than those of all batches before it.
+    private void checkTimes() throws IOException {
+        var batches = new ArrayDeque<BatchNode>();
+        for (var batch = expected.head; batch != null && batch.endOffset > expected.startOffset; batch = batch.previous)
+            batches.addFirst(batch);
+        long latestMs = -1;
+        for (var batch : batches) {
+            long timeMs = batch.toRecordBatch().maxTimestampMs();
+            if (timeMs <= latestMs) continue;
+            latestMs = timeMs;
+            // the last record of a batch has its latest timestamp
+            long found = offsetAt(timeMs);
+            if (found != batch.endOffset - 1)
+                throw violation("R3", "the look-up of the time of %s finds offset %d".formatted(batch, found));
+        }
+    }
+
+    private long offsetAt(long timeMs) throws IOException {
+        try {
+            return log.reader()
+                    .firstAtOrAfter(timeMs, Long.MAX_VALUE, new KafkaRecordReader(1 << 20))
+                    .find()
+                    .map(TimeLookup.Result::offset)
+                    .orElse(-1L);
+        } catch (MalformedRecords e) {
+            throw new InvariantViolation("R3", "a look-up by time finds malformed records in " + log, e);
+        }
     }
 
     /// Checks the producer state: the last batches must be recognised as duplicates, the next sequence

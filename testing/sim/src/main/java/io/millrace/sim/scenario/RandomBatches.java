@@ -11,6 +11,7 @@ import java.util.random.RandomGenerator;
 final class RandomBatches {
 
     private static final int PRODUCER_COUNT = 3;
+    private static final int MAX_CLOCK_SKEW_MS = 3_600_000;
     private static final int HASH_MULTIPLIER = 0x9E3779B9;
 
     private final RandomGenerator random;
@@ -30,7 +31,9 @@ final class RandomBatches {
         var builder = new BatchBuilder();
         int producer = random.nextInt(PRODUCER_COUNT + 1) - 1;
         if (producer >= 0) setProducer(builder, expected, producer);
-        for (int i = 0; i < records; i++) builder.add(LogRecord.of(nowMs + i, null, value(bytes)));
+        // the clocks of producers differ
+        long timeMs = nowMs + (random.nextInt(4) == 0 ? random.nextInt(MAX_CLOCK_SKEW_MS) : 0);
+        for (int i = 0; i < records; i++) builder.add(LogRecord.of(timeMs + i, null, value(bytes)));
         return new RecordBatch(builder.build(), 0);
     }
 

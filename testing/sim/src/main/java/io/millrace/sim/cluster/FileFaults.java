@@ -1,0 +1,123 @@
+package io.millrace.sim.cluster;
+
+import io.millrace.disk.AtomicTextFile;
+import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.WriteAheadLog;
+import io.millrace.sim.host.Host;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Damages single files of nodes that are down: flips a bit, empties the file, deletes it, or puts back an earlier
+/// version. It takes the files that it finds, and no invariant is relaxed for it.
+///
+/// So it spares the files with records, whose loss the checks would take for a defect of the node. It also spares
+/// either all backups or all files that have a backup: nothing survives the loss of both.
+final class FileFaults {
+
+    private enum Damage {
+        FLIP,
+        EMPTY,
+        DELETE,
+        PUT_BACK
+    }
+
+    private static final int INTERVAL_MS = 100;
+
+    private final ClusterNode node;
+    private final SplittableRandom random;
+    private final boolean damagesBackups;
+    private final long endMs;
+    private final Map<Path, ByteBuffer> earlierVersions = new HashMap<>();
+    private int diskCount;
+    private boolean hasBeenReady;
+
+    /// @param durationMs how long faults are injected
+    FileFaults(ClusterNode node, SplittableRandom random, int durationMs) {
+        this.node = node;
+        this.random = random;
+        this.damagesBackups = random.nextInt(4) == 0;
+        this.endMs = node.host().simulation().eventQueue().elapsedMs() + durationMs;
+    }
+
+    /// Damages files once each time that the node is down after it was ready.
+    void start() {
+        var events = node.host().simulation().eventQueue();
+        if (events.elapsedMs() >= endMs) return;
+        events.schedule(TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS), this::start);
+        var process = node.runningProcess();
+        hasBeenReady |= process != null && process.isReady();
+        if (node.host().process() != null || !hasBeenReady) return;
+        hasBeenReady = false;
+        damageOneFilePerDirectory();
+    }
+
+    private void damageOneFilePerDirectory() {
+        var host = node.host();
+        // the file of another disk is no earlier version
+        if (diskCount != host.diskCount() + host.secondDiskCount()) earlierVersions.clear();
+        diskCount = host.diskCount() + host.secondDiskCount();
+        var byDirectory = Stream.of(ClusterNode.DATA_DIR, Host.SECOND_DISK)
+                .flatMap(dir -> host.disk().filesBelow(dir).stream())
+                .filter(this::mayDamage)
+                .collect(Collectors.groupingBy(file -> file.resolveSibling("."), TreeMap::new, Collectors.toList()));
+        for (var files : byDirectory.values()) {
+            for (var file : files) earlierVersions.computeIfAbsent(file, host.disk()::peek);
+            damage(files.get(random.nextInt(files.size())), Damage.values()[random.nextInt(Damage.values().length)]);
+        }
+    }
+
+    private boolean mayDamage(Path file) {
+        var name = String.valueOf(file.getFileName());
+        if (name.contains(LogFileNames.LOG_SUFFIX)
+                || name.startsWith(WriteAheadLog.FILE_PREFIX)
+                || name.startsWith("postponed-replay")) return false;
+        if (name.endsWith(AtomicTextFile.BACKUP_SUFFIX) || name.startsWith(LogFileNames.TOPIC_ID_PREFIX))
+            return damagesBackups;
+        var disk = node.host().disk();
+        // a crash can come between the first write of a file and that of its backup
+        if (name.equals(LogFileNames.PARTITION_METADATA))
+            return !damagesBackups
+                    && disk.filesBelow(file.resolveSibling(".").normalize()).stream()
+                            .anyMatch(other -> other.toString().contains(LogFileNames.TOPIC_ID_PREFIX));
+        if (name.equals("meta.properties")
+                || name.endsWith("offset-checkpoint")
+                || name.equals("directory-assignments"))
+            return !damagesBackups && disk.fileKey(AtomicTextFile.backupOf(file)) != null;
+        return true;
+    }
+
+    private void damage(Path file, Damage damage) {
+        var host = node.host();
+        host.simulation().trace(() -> "%s of %s is damaged: %s".formatted(file, host, damage));
+        try {
+            host.disk()
+                    .replaceFile(
+                            file,
+                            switch (damage) {
+                                case FLIP ->
+                                    flip(Objects.requireNonNull(host.disk().peek(file)));
+                                case EMPTY -> ByteBuffer.allocate(0);
+                                case DELETE -> null;
+                                case PUT_BACK -> earlierVersions.get(file);
+                            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private ByteBuffer flip(ByteBuffer bytes) {
+        if (!bytes.hasRemaining()) return bytes;
+        int at = random.nextInt(bytes.limit());
+        return bytes.put(at, (byte) (bytes.get(at) ^ (1 << random.nextInt(Byte.SIZE))));
+    }
+}
