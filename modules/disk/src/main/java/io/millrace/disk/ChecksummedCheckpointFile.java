@@ -50,6 +50,22 @@ public final class ChecksummedCheckpointFile {
         }
     }
 
+    /// Writes the backup of a file again unless it has these entries. A full disk leaves it as it is.
+    public static void repairBackup(Disk disk, Path path, List<String[]> entries) throws IOException {
+        if (entries.isEmpty()) return;
+        var backup = AtomicTextFile.backupOf(path);
+        var stored = readIfIntact(disk, backup, entries.getFirst().length).orElse(List.of());
+        if (Arrays.deepEquals(stored.toArray(), entries.toArray())) return;
+        try {
+            replace(
+                    disk,
+                    backup,
+                    entries.stream().map(fields -> String.join(" ", fields)).toList());
+        } catch (DiskFullException e) {
+            LOG.warn("{} has no backup until it is written again: {}", path, e.getMessage());
+        }
+    }
+
     /// Replaces the file atomically, and waits until it is on the disk.
     public static void replace(Disk disk, Path path, Collection<String> lines) throws IOException {
         CheckpointFile.write(disk, path, withChecksums(lines));

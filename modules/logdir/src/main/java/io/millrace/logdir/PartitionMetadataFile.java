@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,26 +19,39 @@ public final class PartitionMetadataFile {
 
     private static final String VERSION = "version: 0";
     private static final String TOPIC_ID = "topic_id: ";
+    private static final Pattern ID = Pattern.compile("[\\w-]{22}");
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMetadataFile.class);
 
     private PartitionMetadataFile() {}
 
-    /// The topic id; empty when there is no file.
+    /// The topic id, from the file or else from its backup; empty when there is neither.
     ///
-    /// @throws IOException when the file cannot be read, or is malformed
+    /// @throws IOException when the file cannot be read, or is malformed and has no backup
     public static Optional<Uuid> read(Disk disk, Path dir) throws IOException {
         var file = dir.resolve(LogFileNames.PARTITION_METADATA);
-        if (!disk.exists(file)) return Optional.empty();
+        if (!disk.exists(file)) return readBackup(disk, dir);
         List<String> lines = AtomicTextFile.readLines(disk, file);
-        if (lines.size() != 2 || !lines.get(0).equals(VERSION) || !lines.get(1).startsWith(TOPIC_ID)) {
-            throw new IOException(file + " is malformed");
-        }
-        try {
-            return Optional.of(Uuid.fromString(lines.get(1).substring(TOPIC_ID.length())));
-        } catch (IllegalArgumentException e) {
-            throw new IOException(file + " has no valid topic id", e);
-        }
+        var topicId = lines.size() == 2 && lines.getFirst().equals(VERSION)
+                ? parseAfter(TOPIC_ID, lines.getLast())
+                : Optional.<Uuid>empty();
+        if (topicId.isEmpty()) topicId = readBackup(disk, dir);
+        if (topicId.isEmpty()) throw new IOException(file + " is malformed");
+        return topicId;
+    }
+
+    private static Optional<Uuid> readBackup(Disk disk, Path dir) throws IOException {
+        if (!disk.isDirectory(dir)) return Optional.empty();
+        return disk.list(dir).stream()
+                .flatMap(name -> parseAfter(LogFileNames.TOPIC_ID_PREFIX, name).stream())
+                .findFirst();
+    }
+
+    private static Optional<Uuid> parseAfter(String prefix, String text) {
+        if (!text.startsWith(prefix)) return Optional.empty();
+        return Optional.of(text.substring(prefix.length()))
+                .filter(ID.asMatchPredicate())
+                .map(Uuid::fromString);
     }
 
     public static void write(Disk disk, Path dir, Uuid topicId) throws IOException {

@@ -315,6 +315,7 @@ class FollowerTest extends ReplicationTest {
             file.truncate(firstBytes);
         }
         Files.delete(dir.resolve("recovery-point-offset-checkpoint"));
+        Files.delete(dir.resolve("recovery-point-offset-checkpoint.backup"));
 
         openFixture();
         begin();

@@ -42,9 +42,13 @@ public final class Quarantine {
         var backup = ChecksummedCheckpointFile.readIfIntact(partitionDir.disk(), AtomicTextFile.backupOf(path), 2);
         var backedUp = parse(path, backup.orElse(List.of()));
         try {
-            var ranges =
-                    parse(path, files.contains(FILE) ? CheckpointFile.read(partitionDir.disk(), path, 2) : List.of());
-            if (ranges.containsAll(backedUp)) return new Quarantine(partitionDir, ranges);
+            List<String[]> entries =
+                    files.contains(FILE) ? CheckpointFile.read(partitionDir.disk(), path, 2) : List.of();
+            var ranges = parse(path, entries);
+            if (ranges.containsAll(backedUp)) {
+                ChecksummedCheckpointFile.repairBackup(partitionDir.disk(), path, entries);
+                return new Quarantine(partitionDir, ranges);
+            }
         } catch (IOException e) {
             if (backup.isEmpty() || e instanceof TransientDiskException) throw e;
         }

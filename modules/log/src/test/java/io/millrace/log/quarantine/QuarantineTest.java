@@ -163,4 +163,15 @@ class QuarantineTest {
             return new byte[0];
         }
     }
+
+    @Test
+    void theRangesSurviveTheLossOfTheirFile() throws IOException {
+        var bytes = fill();
+        int size = bytes.length / BATCHES;
+        damage(bytes, 3 * size, 4 * size);
+        var file = rig.open().dir().resolve(Quarantine.FILE);
+        rig.close();
+        rig.disk.delete(file);
+        assertEquals(List.of(new OffsetRange(6, 8)), rig.open().quarantinedRanges());
+    }
 }
