@@ -50,6 +50,7 @@ import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.AccessControlCheck;
 import io.millrace.node.startup.Administrator;
 import io.millrace.node.startup.CloseableStack;
+import io.millrace.node.startup.ClusterKeyFile;
 import io.millrace.node.startup.CodecLibraries;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.DeferredFrameHandler;
@@ -61,6 +62,7 @@ import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.StartupProgress;
 import io.millrace.node.tls.OwnCertificate;
 import io.millrace.node.tls.TlsListeners;
+import io.millrace.quorum.PeerAddressFile;
 import io.millrace.quorum.ratis.RatisStorage;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.RecordScannerPool;
@@ -186,6 +188,7 @@ final class NodeServer implements AutoCloseable {
         ClientState.METRIC_SERIES.exportUsage(metrics, metrics::fullestFamilyPercent);
         var progress = new StartupProgress();
         var monitoring = resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
+        repairFiles(initialConfig.dataDir(), joinOptions);
         var restore = resources.push(Restore.prepare(
                 initialConfig.dataDir(),
                 ConfigValues.of(initialConfig.layers().startup()),
@@ -391,6 +394,16 @@ final class NodeServer implements AutoCloseable {
     /// What to print when the node is ready.
     StartupBanner banner() {
         return banner;
+    }
+
+    private static void repairFiles(Path dataDir, JoinOptions joinOptions) throws StartupException {
+        try {
+            ClusterKeyFile.repair(dataDir, joinOptions.key().isPresent());
+            PeerAddressFile.repair(dataDir.resolve(DataDirSetup.ADDRESS_FILE));
+            Generation.repair(dataDir);
+        } catch (IOException e) {
+            throw DataDirSetup.startupException(dataDir, e);
+        }
     }
 
     private static LogDirectories openLogDirectories(

@@ -1,11 +1,11 @@
 package io.millrace.quorum;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +39,26 @@ public final class PeerAddressFile {
         }
     }
 
+    /// Restores the file from its backup if it is damaged. An address that was corrected by hand stays, however
+    /// small the change is.
+    public static void repair(Path file) throws IOException {
+        var backedUp = new BackedUpFile(file);
+        if (!backedUp.isEdited() || !isValid(Files.readAllBytes(file))) backedUp.repair(PeerAddressFile::isValid);
+    }
+
+    private static boolean isValid(byte[] content) {
+        try {
+            var text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(content))
+                    .toString();
+            return !new PeerAddresses(-1, text, _ -> {}).others().isEmpty();
+        } catch (CharacterCodingException | IllegalArgumentException e) {
+            LOG.debug("the stored addresses are malformed", e);
+            return false;
+        }
+    }
+
     private void save(String text) {
         latestText = text;
         Thread.ofVirtual().name("peer-addresses").start(this::write);
@@ -48,15 +68,7 @@ public final class PeerAddressFile {
         var text = latestText;
         if (text.equals(writtenText)) return;
         try {
-            var unfinished = file.resolveSibling(file.getFileName() + ".tmp");
-            Files.write(
-                    unfinished,
-                    text.getBytes(StandardCharsets.UTF_8),
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.DSYNC);
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            new BackedUpFile(file).write(text);
             writtenText = text;
         } catch (IOException e) {
             LOG.warn(

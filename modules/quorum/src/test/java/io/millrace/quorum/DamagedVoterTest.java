@@ -80,4 +80,22 @@ class DamagedVoterTest {
             return digests.size();
         }
     }
+
+    /// It would go on without the last changes, such as a longer retention.
+    @Test
+    void theOnlyVoterNoticesThatItsLastSegmentIsGone() throws IOException {
+        try (var voters = new VoterGroup(new RatisVoters(dir))) {
+            voters.start(List.of(1));
+            voters.commit("alone");
+            voters.stopAll();
+            try (var files = Files.walk(dir)) {
+                // a process that is killed takes no snapshot
+                for (var file : files.filter(path -> path.toString().matches(".*/(log_inprogress|snapshot)[^/]*"))
+                        .toList()) Files.delete(file);
+            }
+            var message = String.valueOf(assertThrows(IOException.class, () -> voters.start(List.of(1)))
+                    .getMessage());
+            assertTrue(message.contains("log_inprogress_0 is missing"), message);
+        }
+    }
 }

@@ -1,8 +1,9 @@
 package io.millrace.node.recovery;
 
-import io.millrace.certificate.SecretFile;
+import io.millrace.quorum.BackedUpFile;
 import io.millrace.rpc.PeerIdentity;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -33,9 +34,16 @@ public record Generation(int number, int voter) {
         return of(text);
     }
 
+    /// Restores the file from its backup if it is damaged.
+    public static void repair(Path dataDir) throws IOException {
+        new BackedUpFile(dataDir.resolve(FILE_NAME))
+                .repair(content -> IN_FILE.matcher(new String(content, StandardCharsets.UTF_8).strip())
+                        .matches());
+    }
+
     /// Writes the file atomically, and waits until it is on the disk. The original generation has no file.
     public void write(Path dataDir) throws IOException {
-        if (number > 0) SecretFile.write(dataDir.resolve(FILE_NAME), this + "\n");
+        if (number > 0) new BackedUpFile(dataDir.resolve(FILE_NAME)).write(this + "\n");
     }
 
     /// The generation of another node.

@@ -1,7 +1,7 @@
 package io.millrace.node.startup;
 
-import io.millrace.certificate.SecretFile;
 import io.millrace.model.UserText;
+import io.millrace.quorum.BackedUpFile;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,23 +29,41 @@ public record ClusterKeyFile(ClusterKey key, boolean isFirstNode, int nodeId) {
     public static Optional<ClusterKeyFile> read(Path dataDir) throws IOException {
         var file = dataDir.resolve(FILE_NAME);
         if (!Files.exists(file) || Files.size(file) == 0) return Optional.empty();
-        var lines = UserText.decode(Files.readAllBytes(file)).lines().toList();
         try {
-            var matcher = MEMBER_LINE.matcher(lines.size() == 2 ? lines.get(1) : "");
-            if (!matcher.matches()) throw new IllegalArgumentException("is malformed: expected a key and a node id");
-            return Optional.of(new ClusterKeyFile(
-                    ClusterKey.parse(lines.getFirst()),
-                    matcher.group(1).equals(FIRST),
-                    Integer.parseInt(matcher.group(2))));
+            return Optional.of(parse(Files.readAllBytes(file)));
         } catch (IllegalArgumentException e) {
             throw new IOException("%s %s; restore it from a backup".formatted(file, e.getMessage()), e);
         }
     }
 
+    private static ClusterKeyFile parse(byte[] content) throws IOException {
+        var lines = UserText.decode(content).lines().toList();
+        var matcher = MEMBER_LINE.matcher(lines.size() == 2 ? lines.get(1) : "");
+        if (!matcher.matches()) throw new IllegalArgumentException("is malformed: expected a key and a node id");
+        return new ClusterKeyFile(
+                ClusterKey.parse(lines.getFirst()), matcher.group(1).equals(FIRST), Integer.parseInt(matcher.group(2)));
+    }
+
+    /// Restores the file from its backup if it is damaged.
+    ///
+    /// @param hasToken whether the start has `--token`, which replaces a deleted file, also by another key
+    public static void repair(Path dataDir, boolean hasToken) throws IOException {
+        var file = dataDir.resolve(FILE_NAME);
+        if (!hasToken || Files.exists(file)) new BackedUpFile(file).repair(ClusterKeyFile::isValid);
+    }
+
+    private static boolean isValid(byte[] content) {
+        try {
+            parse(content);
+            return true;
+        } catch (IOException | IllegalArgumentException _) {
+            return false;
+        }
+    }
+
     /// Writes the file atomically, and waits until it is on the disk.
     public void write(Path dataDir) throws IOException {
-        SecretFile.write(
-                dataDir.resolve(FILE_NAME),
-                key.token() + "\n" + (isFirstNode ? FIRST : JOINED) + " as node " + nodeId + "\n");
+        new BackedUpFile(dataDir.resolve(FILE_NAME))
+                .write(key.token() + "\n" + (isFirstNode ? FIRST : JOINED) + " as node " + nodeId + "\n");
     }
 }

@@ -3,7 +3,6 @@ package io.millrace.node.tls;
 import io.millrace.certificate.CertificateAuthority;
 import io.millrace.certificate.CertificateSubject;
 import io.millrace.certificate.CertifiedKey;
-import io.millrace.certificate.SecretFile;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TlsSettings;
@@ -12,6 +11,7 @@ import io.millrace.net.Loop;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
+import io.millrace.quorum.BackedUpFile;
 import io.millrace.rpc.ClusterKey;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -120,7 +120,7 @@ public final class OwnCertificate {
         // a listener that is open accepts a new certificate only if it has the same names
         var subject =
                 existing.map(key -> CertificateSubject.of(key.certificate())).orElseGet(this::newSubject);
-        SecretFile.write(file, authority.issue(subject, now, VALIDITY).toPem());
+        new BackedUpFile(file).write(authority.issue(subject, now, VALIDITY).toPem());
         LOG.info("issued the certificate {} for {}", file, String.join(", ", subject.hosts()));
     }
 
@@ -135,6 +135,8 @@ public final class OwnCertificate {
     /// The content of the file, if the cluster has issued it and it is for all hosts.
     private Optional<CertifiedKey> existing() throws IOException {
         if (!Files.exists(file)) return Optional.empty();
+        // a certificate that is invalid in another way is issued anew
+        new BackedUpFile(file).repair(_ -> true);
         try {
             return Optional.of(CertifiedKey.parse(Files.readString(file)))
                     .filter(key -> authority.hasKeyOf(key.chain().getLast()))

@@ -24,7 +24,7 @@ final class RatisGroupFiles {
     static final long COMPLETE = -1;
 
     /// The names that Ratis gives to the directories of a group.
-    private static final String SEGMENTS = "current";
+    static final String SEGMENTS = "current";
 
     private static final String SNAPSHOTS = "sm";
     private static final String RECEIVED = "tmp";
@@ -86,6 +86,12 @@ final class RatisGroupFiles {
         return found.isEmpty() ? "there is no snapshot in " + snapshotDirectory() : String.join("; ", found);
     }
 
+    /// Names the segment that is appended to, for a message of Ratis that names no file.
+    String describeSegments() throws IOException {
+        if (!Files.isDirectory(dir.resolve(SEGMENTS)) || segments().isEmpty()) return "";
+        return " (its last segment is " + segments().getLast().path() + ")";
+    }
+
     /// The latest committed set of voters: a configuration entry, encoded. Empty when there is none.
     byte[] voters() throws IOException {
         return Files.exists(votersFile()) ? Files.readAllBytes(votersFile()) : new byte[0];
@@ -104,7 +110,7 @@ final class RatisGroupFiles {
                 .anyMatch(peer -> !peer.getId().equals(self.toByteString()));
     }
 
-    private Path votersFile() {
+    Path votersFile() {
         return dir.resolve(SEGMENTS).resolve("raft-meta.conf");
     }
 

@@ -168,8 +168,10 @@ public final class RatisMetadataLog implements MetadataLog {
         FileUtils.createDirectories(dir);
         restrictToOwner();
         refuseOtherGroups();
+        var fileCheck = new RatisFileCheck(dir.resolve(groupId.getUuid().toString()), peerId);
+        fileCheck.run();
         repairFiles();
-        var newMachine = new RatisStateMachine(reader, groupId, peerId);
+        var newMachine = new RatisStateMachine(reader, groupId, peerId, fileCheck);
         var voters = mayBootstrap ? List.of(RatisPeerNames.peer(RatisPeerNames.nodeId(peerId))) : List.<RaftPeer>of();
         RaftServer started = null;
         try {
@@ -237,7 +239,8 @@ public final class RatisMetadataLog implements MetadataLog {
 
     /// Ratis cannot open the log.
     private IOException openFailure(Throwable thrown) throws IOException {
-        var what = "the metadata log in " + dir + " cannot be opened: " + cause(thrown);
+        var what = "the metadata log in " + dir + " cannot be opened: " + cause(thrown)
+                + (mayPass(thrown) ? "" : files.describeSegments());
         if (mayPass(thrown) || !files.hasOtherVoters(peerId)) return new IOException(what, thrown);
         int node = RatisPeerNames.nodeId(peerId);
         LOG.debug("the metadata log in {} cannot be opened", dir, thrown);

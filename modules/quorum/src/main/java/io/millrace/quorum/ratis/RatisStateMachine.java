@@ -35,6 +35,7 @@ final class RatisStateMachine extends BaseStateMachine {
     private final MetadataLog.Reader reader;
     private final RaftGroupId groupId;
     private final RaftPeerId self;
+    private final RatisFileCheck fileCheck;
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private volatile @Nullable RaftLog log;
 
@@ -52,7 +53,8 @@ final class RatisStateMachine extends BaseStateMachine {
     /// thread.
     private long configuredTerm;
 
-    RatisStateMachine(MetadataLog.Reader reader, RaftGroupId groupId, RaftPeerId self) {
+    RatisStateMachine(MetadataLog.Reader reader, RaftGroupId groupId, RaftPeerId self, RatisFileCheck fileCheck) {
+        this.fileCheck = fileCheck;
         this.reader = reader;
         this.groupId = groupId;
         this.self = self;
@@ -125,7 +127,9 @@ final class RatisStateMachine extends BaseStateMachine {
 
     private void advance(long term, long index) {
         updateLastAppliedTermIndex(term, index);
-        if (index >= committedIndex()) reader.onCaughtUp();
+        if (index < committedIndex()) return;
+        fileCheck.onApplied(index);
+        reader.onCaughtUp();
     }
 
     private long committedIndex() {
@@ -163,6 +167,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         configuredTerm = term;
+        fileCheck.onVotersWritten();
     }
 
     /// Called when the first entry of this leader's term has been applied, and so everything before it. By then

@@ -99,7 +99,7 @@ class RatisMetadataLogTest extends MetadataLogContract {
     @Test
     void onlyTheFirstFailureIsReported() throws IOException {
         var reader = new RecordingReader(loop);
-        try (var machine = new RatisStateMachine(reader, RaftGroupId.randomId(), RaftPeerId.valueOf("node-1"))) {
+        try (var machine = newMachine(reader)) {
             machine.notifyLogFailed(new IOException("the disk is gone"), null);
         }
         assertEquals(List.of("the disk is gone"), reader.failures());
@@ -110,7 +110,7 @@ class RatisMetadataLogTest extends MetadataLogContract {
     void theReportedReasonIsTheOriginalOne() throws IOException {
         var reader = new RecordingReader(loop);
         var reason = new IOException("No space left on device");
-        try (var machine = new RatisStateMachine(reader, RaftGroupId.randomId(), RaftPeerId.valueOf("node-1"))) {
+        try (var machine = newMachine(reader)) {
             machine.notifyLogFailed(new IOException("Log already failed at index 7", reason), null);
         }
         assertEquals(List.of("No space left on device"), reader.failures());
@@ -211,5 +211,10 @@ class RatisMetadataLogTest extends MetadataLogContract {
                     .sorted()
                     .toList();
         }
+    }
+
+    private RatisStateMachine newMachine(RecordingReader reader) {
+        var self = RaftPeerId.valueOf("node-1");
+        return new RatisStateMachine(reader, RaftGroupId.randomId(), self, new RatisFileCheck(dir, self));
     }
 }

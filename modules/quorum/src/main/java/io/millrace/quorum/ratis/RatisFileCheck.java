@@ -1,0 +1,140 @@
+package io.millrace.quorum.ratis;
+
+import io.millrace.quorum.BackedUpFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Checks what Ratis believes without a check: the set of voters, the term, and that the log has not lost its
+/// end.
+final class RatisFileCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RatisFileCheck.class);
+    private static final Pattern TERM = Pattern.compile("(?m)^term=(\\d{1,18})$");
+    private static final Pattern VOTE = Pattern.compile("(?m)^votedFor=[\\w-]*$");
+
+    private final Path segmentDir;
+    private final RatisGroupFiles files;
+    private final BackedUpFile voters;
+    private final AppliedIndexFile appliedIndex;
+    private final RaftPeerId self;
+
+    RatisFileCheck(Path groupDir, RaftPeerId self) {
+        this.files = new RatisGroupFiles(groupDir);
+        this.segmentDir = groupDir.resolve(RatisGroupFiles.SEGMENTS);
+        this.voters = new BackedUpFile(files.votersFile());
+        this.appliedIndex = AppliedIndexFile.in(groupDir);
+        this.self = self;
+    }
+
+    /// Repairs what other files tell, before Ratis opens the files.
+    ///
+    /// @throws IOException also when entries are lost, and there is no other voter that has them
+    void run() throws IOException {
+        if (!Files.isDirectory(segmentDir)) return;
+        voters.repair(RatisFileCheck::isConfiguration);
+        if (Files.exists(voters.path()) && !isConfiguration(files.voters()))
+            throw new IOException(voters.path() + " is corrupt: restore it from a copy, or from another voter");
+        files.updateVoters(voters.readBackup());
+        var snapshot = lastInSnapshot();
+        if (!files.hasOtherVoters(self)) checkSegments(snapshot.getIndex());
+        repairTerm(Math.max(snapshot.getTerm(), lastTermInSegments()));
+    }
+
+    /// The entries up to `index` are committed, and on the disk.
+    void onApplied(long index) {
+        appliedIndex.write(index);
+    }
+
+    /// Ratis has written a set of voters.
+    void onVotersWritten() {
+        try {
+            if (!Arrays.equals(files.voters(), voters.readBackup())) voters.backUp(files.voters());
+        } catch (IOException e) {
+            LOG.warn("{} has no backup until the next start: {}", voters.path(), e.toString());
+        }
+    }
+
+    private static boolean isConfiguration(byte[] content) {
+        try {
+            return LogEntryProto.parseFrom(content).hasConfigurationEntry();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// [RatisGroupFiles] finds out whether the snapshot can be used.
+    private TermIndex lastInSnapshot() throws IOException {
+        var snapshots = Files.isDirectory(files.snapshotDirectory())
+                ? RatisSnapshotFile.listIn(files.snapshotDirectory())
+                : List.<RatisSnapshotFile>of();
+        return snapshots.isEmpty()
+                ? TermIndex.valueOf(0, -1)
+                : snapshots.getFirst().last();
+    }
+
+    private long lastTermInSegments() throws IOException {
+        for (var segment : files.segments().reversed()) {
+            var entries = segment.readEntries();
+            if (!entries.isEmpty()) return entries.getLast().getTerm();
+        }
+        return 0;
+    }
+
+    private void checkSegments(long snapshotIndex) throws IOException {
+        long last = snapshotIndex;
+        for (var segment : files.segments()) {
+            if (last >= 0 && segment.first() > last + 1)
+                throw lost(segmentDir.resolve("log_%d-%d".formatted(last + 1, segment.first() - 1)), "");
+            long lastInSegment = segment.first() + segment.readEntries().size() - 1;
+            if (!segment.isOpen() && lastInSegment < segment.last()) throw lost(segment.path(), "");
+            last = Math.max(last, lastInSegment);
+        }
+        var open = files.segments().stream()
+                .filter(RatisSegment::isOpen)
+                .map(RatisSegment::path)
+                .findFirst();
+        requireApplied(last, open.orElse(segmentDir.resolve("log_inprogress_" + (last + 1))));
+    }
+
+    private void requireApplied(long last, Path file) throws IOException {
+        long applied = appliedIndex.read();
+        if (applied > last)
+            throw lost(
+                    file,
+                    ", or delete %s to go on without the last %d changes to topics, settings and users"
+                            .formatted(appliedIndex.path(), applied - last));
+    }
+
+    private static IOException lost(Path file, String alternative) {
+        return new IOException(
+                "%s is missing, corrupt or out of date, and no other voter has this metadata. No record was deleted. Restore the file from a copy%s"
+                        .formatted(file, alternative));
+    }
+
+    /// The term is never before that of the last entry. Whom this node voted for in that term is lost with the
+    /// file, so it counts as having voted for itself.
+    private void repairTerm(long lastTerm) throws IOException {
+        var file = segmentDir.resolve("raft-meta");
+        var text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+        var stored = TERM.matcher(text);
+        long term = stored.find() ? Long.parseLong(stored.group(1)) : -1;
+        boolean isAscii = StandardCharsets.US_ASCII.newEncoder().canEncode(text);
+        if (lastTerm == 0 || (term >= lastTerm && isAscii && VOTE.matcher(text).find())) return;
+        LOG.warn("{} is missing, corrupt or out of date: it is restored from the log", file);
+        RatisSnapshotFile.writeAtomically(
+                file,
+                "term=%d\nvotedFor=%s\n"
+                        .formatted(Math.max(term, lastTerm), self)
+                        .getBytes(StandardCharsets.UTF_8));
+    }
+}
