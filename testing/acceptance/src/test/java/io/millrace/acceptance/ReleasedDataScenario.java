@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// just after it had acknowledged 500 records with the key `late`. `expected.json` has what `consume --json`
 /// printed for all other records, and `group describe --json` for the groups. 9677a8e is release 0.1.
 /// 1c087a8 is release 0.2, and has also stored something with each feature that it added.
+/// So has a18a764, release 0.3, whose archives also contain its `bucket`.
 @MillraceOnly("the data directories are Millrace's")
 class ReleasedDataScenario {
 
@@ -71,6 +73,38 @@ class ReleasedDataScenario {
             assertDelayedRecord(broker);
             assertShareGroupPosition(bootstrap);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"stopped, 0", "killed, 500"})
+    @Tag("full")
+    void whatTheFeaturesOfTheThirdReleaseStoredCanBeRead(String state, int lateRecords, @TempDir Path store)
+            throws IOException {
+        var expected = Files.readAllLines(RELEASED.resolve("a18a764/expected.json"));
+        var archive = RELEASED.resolve("a18a764/" + state + ".tar.gz");
+        try (var tar = ChildProcess.start("tar", store, List.of("tar", "xzf", archive.toString(), "bucket"))) {
+            tar.awaitSuccess();
+        }
+        var settings = new HashMap<>(WITH_ACLS);
+        settings.put("object.store.url", "file://" + store.resolve("bucket"));
+        try (var broker = BrokerProcess.startWithData(archive, settings)) {
+            var bootstrap = broker.bootstrap();
+            assertReadable(expected, lateRecords, bootstrap);
+            assertUserAclsAndQuotas(bootstrap);
+            assertSchemas(broker);
+            assertView(expected, bootstrap);
+            assertDelayedRecord(broker);
+            assertShareGroupPosition(bootstrap);
+            assertEquals(numbers(20_000, "%0200d"), run(bootstrap, "consume", "cold"), "most are only in the bucket");
+            assertEquals(List.of("two"), run(bootstrap, "consume", "dlq.mails"));
+            assertEquals(List.of("three"), run(bootstrap, "consume", "mails", "--share-group", "mails", "--max", "1"));
+            assertEquals(numbers(100, "%d"), run(bootstrap, "consume", "far"), "the mirror of a paused link");
+            assertTrue(String.join("", run(bootstrap, "link", "list", "--json")).contains("\"east\""));
+        }
+    }
+
+    private static List<String> numbers(int last, String format) {
+        return IntStream.rangeClosed(1, last).mapToObj(format::formatted).toList();
     }
 
     @ParameterizedTest
@@ -147,7 +181,7 @@ class ReleasedDataScenario {
         assertEquals(shown, List.copyOf(records(run(bootstrap, "consume", "orders.lz4", "--json"))));
     }
 
-    /// The record `waits` is due on 15 January 2027. It either still waits, or is delivered now.
+    /// The record `waits` is due in January 2027. It either still waits, or is delivered now.
     private static void assertDelayedRecord(BrokerProcess broker) {
         Await.value("the delayed record", Await.DEFAULT_TIMEOUT, () -> {
             boolean isWaiting = get(broker, "/metrics").lines().anyMatch(ONE_DELAYED_RECORD.asMatchPredicate());
