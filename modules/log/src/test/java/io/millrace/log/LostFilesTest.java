@@ -120,7 +120,7 @@ class LostFilesTest {
         log.truncateTo(log.quarantinedRanges().getFirst().first());
         for (int at = 0; at < records.length; ) {
             var batch = new RecordBatch(ByteBuffer.wrap(records), at);
-            if (batch.baseOffset() >= log.endOffset()) log.appendAsFollower(batch);
+            if (batch.baseOffset() >= log.endOffset()) log.appendAsFollower(batch, null);
             at += batch.sizeBytes();
         }
         log.write();
