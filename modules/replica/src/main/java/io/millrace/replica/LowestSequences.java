@@ -16,11 +16,18 @@ final class LowestSequences {
 
     static final int MAX_PRODUCERS = 1_000;
 
-    private record Lowest(short epoch, int sequence) {
+    private static final int NONE = Integer.MAX_VALUE;
+
+    /// @param next the lowest later sequence that has had to wait since the last refusal, or [#NONE]
+    private record Lowest(short epoch, int sequence, int next) {
+
+        Lowest(RecordBatch batch) {
+            this(batch.producerEpoch(), batch.baseSequence(), NONE);
+        }
 
         Lowest min(Lowest other) {
             if (epoch != other.epoch) return epoch > other.epoch ? this : other;
-            return sequence <= other.sequence ? this : other;
+            return sequence < other.sequence ? this : other;
         }
     }
 
@@ -30,7 +37,7 @@ final class LowestSequences {
     void onRefused(RecordBatch batch) {
         long producer = batch.producerId();
         if (OneTimeProducers.isOneTime(producer)) return; // it has no later batches in flight
-        var lowest = new Lowest(batch.producerEpoch(), batch.baseSequence());
+        var lowest = new Lowest(batch);
         var previous = refused.remove(producer);
         refused.put(producer, previous == null ? lowest : previous.min(lowest));
         if (refused.size() > MAX_PRODUCERS) refused.pollFirstEntry();
@@ -44,8 +51,19 @@ final class LowestSequences {
 
     /// Whether the producer has shown that it has no unacknowledged batch before `batch`.
     boolean isOldestInFlight(RecordBatch batch) {
-        return OneTimeProducers.isOneTime(batch.producerId())
-                || new Lowest(batch.producerEpoch(), batch.baseSequence()).equals(refused.get(batch.producerId()));
+        if (OneTimeProducers.isOneTime(batch.producerId())) return true;
+        var lowest = refused.get(batch.producerId());
+        return lowest != null && lowest.epoch() == batch.producerEpoch() && lowest.sequence() == batch.baseSequence();
+    }
+
+    /// `batch` was refused because it may not be next. If it is retried without the earlier batch, the producer has
+    /// given that up, or it was a late duplicate; then `batch` takes its place.
+    void onEarly(RecordBatch batch) {
+        refused.computeIfPresent(
+                batch.producerId(),
+                (_, lowest) -> batch.baseSequence() == lowest.next()
+                        ? new Lowest(batch)
+                        : new Lowest(lowest.epoch(), lowest.sequence(), Math.min(lowest.next(), batch.baseSequence())));
     }
 
     boolean contains(long producer) {

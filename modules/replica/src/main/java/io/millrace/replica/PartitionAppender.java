@@ -257,8 +257,7 @@ final class PartitionAppender implements PartitionExtension.Host {
             case ProducerStateTable.Check.ForgottenDuplicate(long endOffset) ->
                 awaitForgotten(endOffset, options, release);
             case ProducerStateTable.Check.Fresh()
-            when !lowestSequences.mayBeNext(batch) && gate.refusal(batch) == null ->
-                refuseFirstSequence(batch, release);
+            when !lowestSequences.mayBeNext(batch) && gate.refusal(batch) == null -> refuseEarly(batch, release);
             case ProducerStateTable.Check.Fresh()
             when !hasSpace(batch, options) -> {
                 expectRetry(batch);
@@ -343,6 +342,13 @@ final class PartitionAppender implements PartitionExtension.Host {
     private void expectRetry(ByteBuffer records) {
         if (BatchParser.parse(records) instanceof BatchParser.Parsed.Batches(var batches))
             batches.forEach(this::expectRetry);
+    }
+
+    /// Refuses a batch that is behind a refused batch. After a sequence error, librdkafka would abort its
+    /// transaction.
+    Promise<AppendResult> refuseEarly(RecordBatch batch, Runnable release) {
+        lowestSequences.onEarly(batch);
+        return refused(new Refused(Errors.NOT_ENOUGH_REPLICAS, "an earlier batch has to be sent again first"), release);
     }
 
     /// Refuses a batch that cannot be the first of its producer in this log.

@@ -90,8 +90,10 @@ final class PartitionTransactions {
         if (isIncluded || !(log.producers().check(batch) instanceof ProducerStateTable.Check.Fresh)) {
             return appender.appendNow(batch, options, release);
         }
-        if (!mayStartWith(batch, options)) return appender.refuseFirstSequence(batch, release);
-        return verify(batch, options, release);
+        if (mayStartWith(batch, options)) return verify(batch, options, release);
+        return options.verifier().hasEpochPerTransaction()
+                ? appender.refuseFirstSequence(batch, release)
+                : appender.refuseEarly(batch, release);
     }
 
     /// Whether `batch` may be the first of its producer epoch in the log.

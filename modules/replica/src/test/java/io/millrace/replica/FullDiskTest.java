@@ -121,7 +121,7 @@ class FullDiskTest extends ReplicaTest {
         fixture.runUntilIdle();
         var early = assertInstanceOf(
                 Refused.class, append(again, fixture.producerBatch(77, 37)).value());
-        assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, early.code());
+        assertEquals(Errors.NOT_ENOUGH_REPLICAS, early.code());
         append(again, fixture.producerBatch(77, 34));
         append(again, fixture.producerBatch(77, 37));
         assertEquals(6, again.logEndOffset());

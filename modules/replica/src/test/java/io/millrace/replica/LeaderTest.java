@@ -386,8 +386,8 @@ class LeaderTest extends ReplicationTest {
         assertRefused(Errors.NOT_ENOUGH_REPLICAS, send(fixture.producerBatch(77, 34), TransactionVerifier.NONE));
         assertRefused(Errors.NOT_ENOUGH_REPLICAS, send(fixture.producerBatch(77, 37), TransactionVerifier.NONE));
         changeState(List.of(1, 2), List.of());
-        assertOutOfOrder(send(fixture.producerBatch(77, 40), TransactionVerifier.NONE));
-        assertOutOfOrder(send(fixture.producerBatch(77, 37), TransactionVerifier.NONE));
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, send(fixture.producerBatch(77, 40), TransactionVerifier.NONE));
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, send(fixture.producerBatch(77, 37), TransactionVerifier.NONE));
 
         send(fixture.producerBatch(77, 34), TransactionVerifier.NONE);
         send(fixture.producerBatch(77, 37), TransactionVerifier.NONE);

@@ -191,13 +191,23 @@ class PartitionTest extends ReplicaTest {
         var partition = fixture.orders();
         assertRefused(Errors.NOT_ENOUGH_REPLICAS, append(partition, fixture.producerBatch(7, 33), ALL));
         assertRefused(Errors.NOT_ENOUGH_REPLICAS, append(partition, fixture.producerBatch(7, 30), ALL));
-        assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, append(partition, fixture.producerBatch(7, 33), ALL));
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, append(partition, fixture.producerBatch(7, 33), ALL));
 
         var first = append(partition, fixture.producerBatch(7, 30), ALL);
         var second = append(partition, fixture.producerBatch(7, 33), ALL);
         fixture.loop.endIteration();
         assertEquals(new OffsetRange(0, 3), offsets(first));
         assertEquals(new OffsetRange(3, 6), offsets(second));
+    }
+
+    @Test
+    void aLateDuplicateDoesNotBlockAnUnknownProducer() throws IOException {
+        var partition = fixture.orders();
+        for (int sequence : List.of(3, 30, 30))
+            assertRefused(Errors.NOT_ENOUGH_REPLICAS, append(partition, fixture.producerBatch(7, sequence), ALL));
+        var retried = append(partition, fixture.producerBatch(7, 30), ALL);
+        fixture.loop.endIteration();
+        assertEquals(new OffsetRange(0, 3), offsets(retried));
     }
 
     @Test

@@ -163,7 +163,7 @@ class PartitionTransactionsTest extends ReplicaTest {
         var first = send(ANNA, 0, 3);
         respond(0, Errors.NOT_ENOUGH_REPLICAS);
         assertRefused(Errors.NOT_ENOUGH_REPLICAS, first);
-        assertRefused(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, send(ANNA, 0, 4));
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, send(ANNA, 0, 4));
         assertEquals(1, requests.size(), "no verification is needed");
 
         var again = send(ANNA, 0, 3);
