@@ -116,6 +116,19 @@ final class SimDirectory implements SimInode {
         }
     }
 
+    /// A persisted copy of everything here as processes see it, like the snapshot of a frozen file system.
+    SimDirectory copy() {
+        var copy = new SimDirectory();
+        names.forEach((name, inode) -> copy.put(
+                name,
+                switch (inode) {
+                    case SimDirectory directory -> directory.copy();
+                    case SimFileContent content -> content.copy();
+                }));
+        copy.sync();
+        return copy;
+    }
+
     /// The size of all files here and in subdirectories.
     long usedBytes() {
         long bytes = 0;

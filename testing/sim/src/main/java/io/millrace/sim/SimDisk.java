@@ -202,6 +202,18 @@ public final class SimDisk implements Disk {
         return paths.find(file);
     }
 
+    /// A snapshot of the whole disk. A process may be running.
+    public SimDisk snapshot() {
+        return new SimDisk(clock, random, root.copy(), machineRun);
+    }
+
+    /// Replaces a directory of the root by that of a snapshot, which is used up. No process may be running.
+    public void restore(Path directory, SimDisk snapshot) {
+        replace(directory, snapshot.root.get(SimPaths.name(directory)));
+        root.sync();
+        paths.forget();
+    }
+
     /// Swaps two directories of the root, which may not exist, as if they were disks. No process may be running.
     public void swapDirectories(Path one, Path other) {
         var first = root.get(SimPaths.name(one));

@@ -88,6 +88,22 @@ final class SimFileContent implements SimInode {
         modifiedMs = nowMs;
     }
 
+    /// A persisted copy of what processes would read.
+    SimFileContent copy() {
+        var copy = new SimFileContent(modifiedMs);
+        copy.pages = new Page[pages.length];
+        for (int i = 0; i < pages.length; i++) {
+            var page = pages[i];
+            if (page == null) continue;
+            var copied = copy.page(i);
+            copied.persisted = page.isShared() ? page.cache : page.cache.clone();
+            copied.cache = copied.persisted;
+        }
+        copy.sizeBytes = sizeBytes;
+        copy.persistedSizeBytes = sizeBytes;
+        return copy;
+    }
+
     long sizeBytes() {
         return sizeBytes;
     }

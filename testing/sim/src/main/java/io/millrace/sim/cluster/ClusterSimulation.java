@@ -77,6 +77,7 @@ public final class ClusterSimulation implements Simulation {
     private final Timers timers;
     private final boolean changesClocks;
     private final boolean hasQueue;
+    private final boolean hasRollbacks;
     private final @Nullable TieringRun tiering;
     private int nextClientHost = FIRST_CLIENT_HOST;
 
@@ -107,6 +108,8 @@ public final class ClusterSimulation implements Simulation {
 
         if (spec != null) serverSettings.putAll(spec.settings());
         serverSettings.putAll(timers.settings());
+        this.hasRollbacks = !simulation.hasReliableDisks() && random.nextBoolean();
+        if (hasRollbacks) serverSettings.putAll(DiskRollbacks.SETTINGS);
         var layers = LayeredServerConfig.of(serverSettings, new HostResources(1, 1 << 28, 1000, false, size));
         this.tiering = spec == null ? null : new TieringRun(spec, simulation, layers, size, random.split());
         var settings = new ClusterNode.Settings(
@@ -149,6 +152,7 @@ public final class ClusterSimulation implements Simulation {
                 simulation, random.split(), nodes.size(), isBalanced(), new NodeLeaderships(nodes), this::newClient);
         var workloads = drawWorkloads(context);
         workloads.forEach(Workload::start);
+        if (hasRollbacks) new DiskRollbacks(nodes, invariantChecker, random.split()).start();
         nemesis.start();
         if (scenario == ClusterScenario.DISKS)
             new SecondDiskFaults(simulation, nodes, invariantChecker, random.split(), faultPhaseMs).start();

@@ -74,6 +74,11 @@ final class ReplicaModel {
         return Math.max(durableEnd, lostDurableEnd) >= end;
     }
 
+    /// Whether it has lost committed records with a disk, and has not fetched them again.
+    boolean hasLostRecords(long committedEnd) {
+        return durableEnd < Math.min(lostDurableEnd, committedEnd);
+    }
+
     /// The last batch of this replica.
     @Nullable
     BatchId lastBatch() {
@@ -262,7 +267,7 @@ final class ReplicaModel {
                     "%s; its log now ends at %d, but had durable committed records up to %d"
                             .formatted(this, opened.logEndOffset(), durableCommittedEnd()));
         if (mayLackRecords) {
-            lostDurableEnd = durableEnd;
+            lostDurableEnd = Math.max(lostDurableEnd, durableEnd);
             durableEnd = 0;
         }
         if (hasMovedAway) durableEnd = 0;

@@ -174,6 +174,8 @@ final class ReplicaSetChecker {
         // a replica that has just truncated may not know yet how much of its log is durable
         if (state == null || isTruncating) return;
         for (var replica : replicas.values()) {
+            // only a comparison of the logs can show the loss, and R7 checks its result
+            if (replica.hasLostRecords(committedEnd) && !state.isVerified(replica.node())) continue;
             if (isElectable(replica, state) && replica.durableEnd() < committedEnd) {
                 throw new InvariantViolation(
                         "R9", "%s lacks committed records before %d: %s".formatted(replica, committedEnd, state));
@@ -198,6 +200,8 @@ final class ReplicaSetChecker {
         var topic = image.topic(id.topicId()).orElseThrow();
         return MinInSyncReplicas.of(image, topic.name(), state) > 1
                 && hasNoLostDisk(state)
+                && replicas.values().stream()
+                        .noneMatch(replica -> isElectable(replica, state) && replica.hasLostRecords(committedEnd))
                 && replicas.values().stream()
                         .anyMatch(replica -> replica.node() != node
                                 && isElectable(replica, state)

@@ -230,6 +230,14 @@ public final class Host {
         installDisk(new SimDisk(clock, random.split()));
     }
 
+    /// Power failure, after which some volumes are restored from a snapshot. That counts as another disk.
+    public void restoreDisk(List<Path> volumes, SimDisk snapshot) {
+        losePower();
+        simulation.trace(() -> "%s has %s restored from a snapshot".formatted(this, volumes));
+        diskCount++;
+        volumes.forEach(volume -> disk.restore(volume, snapshot));
+    }
+
     /// Swaps the disks of two machines on which no process is running.
     public static void swapDisks(Host first, Host second) {
         if (first.process != null || second.process != null)
