@@ -47,6 +47,15 @@ tests:
       - {eval_time: 23m, expr: &alert 'count(ALERTS{alertname="MillraceUnderReplicated",alertstate="firing"})'}
       - {eval_time: 26m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceReplicaConflict
+    interval: 1m
+    input_series:
+      - series: 'millrace_replica_conflict{job="millrace",instance="n1",topic="orders",partition="0"}'
+        values: '_x10 1x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceReplicaConflict",alertstate="firing"})'}
+      - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceMissingReplicas
     interval: 1m
     input_series:

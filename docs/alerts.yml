@@ -45,6 +45,13 @@ groups:
           summary: "{{ $value }} partitions have replicas that are not in sync"
           action: "A node is down or too slow: check `millrace node list` and its disk. See docs/operating.md."
 
+      - alert: MillraceReplicaConflict
+        expr: millrace_replica_conflict{job="millrace"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has committed records of {{ $labels.topic }} that their leader has lost"
+          action: "Its log says how to save them. See 'A disk is restored from a snapshot' in docs/operating.md."
+
       - alert: MillraceMissingReplicas
         expr: max(millrace_partitions_missing_replicas{job="millrace"}) > 0
         for: 1h

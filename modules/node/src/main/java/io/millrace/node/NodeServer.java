@@ -164,7 +164,7 @@ final class NodeServer implements AutoCloseable {
         }
     }
 
-    /// Completes when a recovery has replaced the metadata quorum. Then this node has to start again.
+    /// Completes when this node has to start again: a recovery has replaced the quorum, or the metadata has diverged.
     CompletableFuture<Void> recovered() {
         return recovered;
     }
@@ -220,6 +220,7 @@ final class NodeServer implements AutoCloseable {
         var peerNetwork = resources.push(PeerNetwork.open(config, credentials, loops, partitionHandler, clock));
         var quorum = resources.push(
                 peerNetwork.joinQuorum(new KafkaConfigSchema(config.values()), loops.control(), clock, START_TIMEOUT));
+        var _ = quorum.diverged().thenRun(() -> recovered.complete(null));
         var recovery = new RecoveryParticipant(
                 recoveryFiles,
                 quorum,

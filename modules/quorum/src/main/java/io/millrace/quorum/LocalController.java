@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.model.Clock;
@@ -11,6 +12,7 @@ import io.millrace.net.Loop;
 import io.millrace.quorum.MetadataLog.Lost;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +38,9 @@ final class LocalController {
 
     static final int MAX_PENDING_RESPONSES = 1024;
     static final long MAX_UNCOMMITTED_BYTES = 16L << 20;
+
+    /// An entry has a limited size.
+    private static final int MAX_SKIPPED_TOGETHER = 20_000;
 
     private final MetadataLog log;
     private final Controller controller;
@@ -127,6 +132,7 @@ final class LocalController {
                 why,
                 committedImage.index());
         currentTerm = new ControllerTerm(term.number(), committedImage, lastCommittedEntry, term.nextSequence());
+        skipEpochs(currentTerm);
         term.failPending(notController());
     }
 
@@ -155,6 +161,15 @@ final class LocalController {
         endTerm();
         LOG.info("became the controller in term {} at index {}", term, committedImage.index());
         currentTerm = new ControllerTerm(term, committedImage, lastCommittedEntry, 1);
+        skipEpochs(currentTerm);
+    }
+
+    /// Comes before every other entry of the first term after [SkippedTerms].
+    private void skipEpochs(ControllerTerm term) {
+        if (!SkippedTerms.areBetween(lastCommittedEntry.term(), term.number())) return;
+        SkippedEpochs.of(committedImage, lastCommittedEntry.term(), term.number()).stream()
+                .gather(Gatherers.windowFixed(MAX_SKIPPED_TOGETHER))
+                .forEach(records -> propose(term, records));
     }
 
     /// This node is not the leader any more, or stops: refuse all pending requests.

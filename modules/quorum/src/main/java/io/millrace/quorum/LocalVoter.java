@@ -58,6 +58,9 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     /// Why the log could not be used when it was opened last. Logged once. Written by the thread that opens it.
     private volatile String lastDefect = "";
 
+    /// Written by a thread that handles Raft messages, and read by the thread that closes the quorum.
+    private volatile boolean hasDiverged;
+
     /// Accessed on the quorum loop only.
     private boolean isHandingOver;
 
@@ -122,7 +125,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     void registerHandlers() {
         context.peerServer().registerHandler(PeerApi.RAFT, (caller, body) -> {
             var message = ByteBuffer.allocate(body.remaining()).put(body).flip();
-            return runBlocking(caller, () -> handleRaftMessage(message));
+            return runBlocking(caller, () -> handleRaftMessage(caller.nodeId(), message));
         });
         context.peerServer().registerHandler(PeerApi.START_VOTER, (caller, _) -> {
             var response = new Promise<ByteBuffer>();
@@ -233,10 +236,39 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
         });
     }
 
-    private ByteBuffer handleRaftMessage(ByteBuffer message) throws IOException {
+    private ByteBuffer handleRaftMessage(int sender, ByteBuffer message) throws IOException {
         var open = log;
         if (open == null) throw new IOException("this node is not a voter");
-        return open.handleMessage(message);
+        if (hasDiverged) throw new IOException("the metadata log of this node has diverged");
+        try {
+            if (hasForgotten(open, sender)) throw new DivergedLogException("node " + sender + " is unknown here");
+            return open.handleMessage(message);
+        } catch (DivergedLogException e) {
+            hasDiverged = true;
+            quorum.onDiverged();
+            throw e;
+        }
+    }
+
+    /// Whether this log is from before the cluster grew: its node leads as the only voter, and has never heard of
+    /// another voter. The registration of a voter is committed before it gets a log.
+    private boolean hasForgotten(MetadataLog open, int voter) {
+        var image = quorum.image();
+        if (image.node(voter).isPresent() || image.properties().removedNodes().contains(voter)) return false;
+        var state = open.state();
+        if (!state.voters().equals(List.of(context.nodeId()))) return false;
+        return state.leader() == context.nodeId() && image.index() >= state.committedIndex();
+    }
+
+    /// Call this when the log is closed, before the node starts again.
+    void setLogAsideIfDiverged() {
+        if (!hasDiverged) return;
+        try {
+            context.storage().setLogAside();
+            LOG.warn("the metadata log in {} is set aside, and is copied anew", context.storage());
+        } catch (IOException e) {
+            LOG.error("cannot set the metadata log in {} aside", context.storage(), e);
+        }
     }
 
     /// Handles a request on a storage thread.

@@ -1,5 +1,6 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
@@ -26,6 +27,9 @@ final class MetadataFetcher {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(MAX_WAIT_MS + 2_000);
     private static final long RETRY_DELAY_NS = 50_000_000;
 
+    /// After so long without a controller, the voters may have restarted and lost entries ([SkippedTerms]).
+    private static final long OUTAGE_NS = Duration.ofSeconds(5).toNanos();
+
     private final Loop quorumLoop;
     private final Quorum quorum;
     private final ControllerLocator controllerLocator;
@@ -33,11 +37,13 @@ final class MetadataFetcher {
     private final Consumer<ClusterImage> controllerImageListener;
     private final IntConsumer controllerLostListener;
 
-    /// Whether the next fetch requests the whole image, because fetched records could not be applied.
+    /// Whether the next fetch requests the whole image, because records could not be applied or may not fit.
     private boolean needsFullImage;
 
     /// Whether the last fetch succeeded.
     private boolean lastFetchSucceeded;
+
+    private long lastControllerResponseNs;
 
     private boolean isClosed;
 
@@ -57,17 +63,21 @@ final class MetadataFetcher {
         this.peerChannels = peerChannels;
         this.controllerImageListener = controllerImageListener;
         this.controllerLostListener = controllerLostListener;
+        this.lastControllerResponseNs = quorum.clock().monotonicNs() - OUTAGE_NS;
     }
 
     /// Sends the next fetch. Its result triggers the one after it, until [#close].
     void fetch() {
-        if (isClosed) return;
+        if (isClosed || quorum.diverged().isDone()) return;
+        if (quorum.isController()) lastControllerResponseNs = quorum.clock().monotonicNs();
         int node = quorum.isController() ? ControllerLocator.UNKNOWN : controllerLocator.nextRequestTarget();
         if (node == ControllerLocator.UNKNOWN) {
             fetchLater();
             return;
         }
         var base = quorum.image();
+        boolean isChecked = quorum.clock().monotonicNs() - lastControllerResponseNs < OUTAGE_NS;
+        needsFullImage |= !isChecked && node == controllerLocator.controllerId();
         var request = new QuorumMessages.FetchMetadataRequest(
                         needsFullImage ? QuorumMessages.FetchMetadataRequest.FULL_IMAGE : base.index(), MAX_WAIT_MS)
                 .encode();
@@ -78,7 +88,7 @@ final class MetadataFetcher {
                     if (isClosed) return;
                     switch (result) {
                         case RpcResult.Response(var _, var body) ->
-                            onResponse(node, base, QuorumMessages.FetchMetadataResponse.decode(body));
+                            onResponse(node, base, isChecked, QuorumMessages.FetchMetadataResponse.decode(body));
                         case RpcResult.Failed(var why, var reason) -> onFailure(node, why, reason);
                     }
                 });
@@ -110,16 +120,22 @@ final class MetadataFetcher {
 
     /// @param base the image that the request was based on; the fetched records follow it, even if a newer image
     ///             has been published since
-    private void onResponse(int node, ClusterImage base, QuorumMessages.FetchMetadataResponse response) {
+    /// @param isChecked whether `base` is known to be an image of the controller's log
+    private void onResponse(
+            int node, ClusterImage base, boolean isChecked, QuorumMessages.FetchMetadataResponse response) {
         controllerLocator.onResponse(node, response.leader());
         try {
             switch (response.kind()) {
                 case NONE -> {}
-                case RECORDS ->
-                    quorum.publish(base.after(MetadataRecordCodec.decode(response.bytes()), response.index()));
+                case RECORDS -> {
+                    if (isChecked || response.leader() != node)
+                        quorum.publish(base.after(MetadataRecordCodec.decode(response.bytes()), response.index()));
+                }
                 case IMAGE ->
-                    quorum.publish(ImageSnapshot.decode(bytes(response.bytes())).image());
+                    onImage(ImageSnapshot.decode(bytes(response.bytes())).image(), response.leader() == node);
             }
+            if (response.leader() == node && (isChecked || response.kind() == QuorumMessages.UpdateKind.IMAGE))
+                lastControllerResponseNs = quorum.clock().monotonicNs();
             needsFullImage = false;
             lastFetchSucceeded = true;
             if (response.leader() == node) controllerImageListener.accept(quorum.image());
@@ -133,8 +149,13 @@ final class MetadataFetcher {
             fetchLater();
             return;
         }
-        if (response.kind() == QuorumMessages.UpdateKind.NONE && response.leader() != node) fetchLater();
+        if (quorum.image().index() == base.index() && response.leader() != node) fetchLater();
         else fetch();
+    }
+
+    private void onImage(ClusterImage image, boolean isOfController) {
+        if (!SkippedEpochs.haveDiverged(quorum.image(), image)) quorum.publish(image);
+        else if (isOfController) quorum.onDiverged();
     }
 
     private static byte[] bytes(ByteBuffer buffer) {

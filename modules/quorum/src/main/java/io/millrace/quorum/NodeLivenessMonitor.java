@@ -5,6 +5,7 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.NodeCommand.ActivateNode;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
+import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
@@ -21,6 +22,7 @@ import io.millrace.quorum.QuorumMessages.HeartbeatResult;
 import io.millrace.rpc.RpcResult;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -117,6 +119,28 @@ final class NodeLivenessMonitor {
     /// See [ReplicaRemovals#whenSafe].
     Promise<ControllerCommand> whenReplicasMayLeave(ControllerCommand command) {
         return replicaRemovals.whenSafe(command, metadataCache.newest(), clock.monotonicNs());
+    }
+
+    /// Whether a process wants to register at a new address while its predecessor still sends heartbeats. Finding
+    /// that out takes a session timeout, unless the predecessor is fenced.
+    Promise<Boolean> isClone(RegisterNode command) {
+        var original = metadataCache
+                .newest()
+                .node(command.id())
+                .filter(node -> !node.isFenced() && !node.incarnation().equals(command.incarnation()))
+                .filter(node -> node.endpoint(PeerAddresses.LISTENER)
+                        .filter(command.endpoints()::contains)
+                        .isEmpty())
+                .orElse(null);
+        if (original == null) return Promise.completed(false);
+        var isClone = new Promise<Boolean>();
+        long timeoutNs = Quorum.SESSION_TIMEOUT.toNanos();
+        long sinceNs = clock.monotonicNs() + timeoutNs / 2;
+        quorumLoop.schedule(
+                timeoutNs,
+                () -> isClone.complete(sessions.wasHeard(original, sinceNs)
+                        && metadataCache.newest().node(command.id()).equals(Optional.of(original))));
+        return isClone;
     }
 
     private void tick() {

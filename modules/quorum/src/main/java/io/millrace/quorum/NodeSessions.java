@@ -80,7 +80,7 @@ final class NodeSessions {
         return image.nodes().stream().anyMatch(node -> !node.isFenced() && !wasHeard(node, sinceNs));
     }
 
-    private boolean wasHeard(Node node, long sinceNs) {
+    boolean wasHeard(Node node, long sinceNs) {
         var last = lastHeartbeats.get(node.id());
         return last != null && last.atNs() - sinceNs >= 0;
     }

@@ -5,6 +5,7 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
@@ -47,6 +48,7 @@ public final class Quorum implements AutoCloseable {
     private final Clock clock;
     private final MetadataCache metadataCache;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final CompletableFuture<Void> diverged = new CompletableFuture<>();
 
     /// The Raft log that [#close] has to close.
     private volatile @Nullable MetadataLog open;
@@ -218,6 +220,20 @@ public final class Quorum implements AutoCloseable {
         return true;
     }
 
+    /// Completes when this node has metadata that the quorum has lost. It has to start again then, since its image
+    /// cannot move backwards.
+    public CompletableFuture<Void> diverged() {
+        return diverged;
+    }
+
+    /// Thread-safe.
+    void onDiverged() {
+        if (diverged.complete(null)) LOG.error("""
+                    the metadata of this node has diverged from that of the other voters, because a disk has returned \
+                    in an earlier state. This node starts again with their metadata. Check the latest changes of \
+                    topics, settings, users and ACLs""");
+    }
+
     /// The other nodes. Only available after [#join].
     public QuorumPeers peers() {
         return Objects.requireNonNull(peers, "a quorum with a single voter has no peers");
@@ -238,6 +254,10 @@ public final class Quorum implements AutoCloseable {
     /// The state of this node's own Raft log; null when it is not a voter. Runs on the quorum loop.
     MetadataLog.@Nullable State state() {
         return localLog == null ? null : localLog.log().state();
+    }
+
+    Clock clock() {
+        return clock;
     }
 
     /// Whether [#close] has begun. Thread-safe.
@@ -266,6 +286,7 @@ public final class Quorum implements AutoCloseable {
 
     /// Publishes an image from any source, if it is newer. Runs on the quorum loop.
     void publish(ClusterImage image) {
+        if (diverged.isDone()) return;
         metadataCache.publish(image);
         if (peers != null) peers.onNewImage(image);
     }
@@ -276,6 +297,7 @@ public final class Quorum implements AutoCloseable {
         isClosing = true;
         var log = open;
         if (log != null) log.close();
+        if (peers != null) peers.onLogClosed();
         ready.completeExceptionally(new IOException("the metadata log is closed"));
         try {
             quorumLoop.execute(this::closeOnLoop);
@@ -311,6 +333,7 @@ public final class Quorum implements AutoCloseable {
         public void onApplied(MetadataLoader.Applied applied) {
             runOnQuorumLoop(() -> {
                 long index = applied.image().index();
+                if (applied.entries() == null && SkippedEpochs.haveDiverged(image(), applied.image())) onDiverged();
                 if (applied.entries() == null) source.recentEntries().reset(index);
                 else applied.entries().forEach(source.recentEntries()::add);
                 source.recentEntries().advance(index);

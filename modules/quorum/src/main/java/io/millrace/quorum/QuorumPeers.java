@@ -3,6 +3,7 @@ package io.millrace.quorum;
 import io.millrace.metadata.controller.ClusterCommand.UpdateFeatures;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.VoterContacts;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Connects the quorum of this node with the other nodes: sends heartbeats and commands to the controller, fetches
@@ -330,7 +332,18 @@ public final class QuorumPeers {
 
     /// Lets the controller of this node decide a command.
     void decide(ControllerCommand command, LocalController controller, Consumer<ControllerResponse> callback) {
-        complete(command).thenAccept(completed -> controller.decide(completed, callback));
+        if (command instanceof RegisterNode node && livenessMonitor != null) {
+            livenessMonitor.isClone(node).thenAccept(isClone -> {
+                if (isClone)
+                    callback.accept(new ControllerResponse.Refused(
+                            Errors.DUPLICATE_BROKER_REGISTRATION,
+                            "Node %d is already running at another address; was its data directory copied?"
+                                    .formatted(node.id())));
+                else controller.decide(node, callback);
+            });
+        } else {
+            complete(command).thenAccept(completed -> controller.decide(completed, callback));
+        }
     }
 
     /// Adds to a command for this controller what only the controller knows. Completes when it may be decided, see
@@ -440,6 +453,11 @@ public final class QuorumPeers {
     /// another process. Thread-safe.
     public CompletableFuture<String> removed() {
         return heartbeatSender.removed();
+    }
+
+    /// See [LocalVoter#setLogAsideIfDiverged]. Must not be called on an event loop.
+    void onLogClosed() {
+        localVoter.setLogAsideIfDiverged();
     }
 
     void close() {

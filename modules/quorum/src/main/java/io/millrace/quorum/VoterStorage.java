@@ -30,6 +30,9 @@ public interface VoterStorage extends Executor, AutoCloseable {
     /// @throws IOException when something of it is left
     void deleteLog() throws IOException;
 
+    /// Keeps the closed log under another name, and leaves an empty log, which the leader fills.
+    void setLogAside() throws IOException;
+
     /// Runs `work`, which may block, on a thread of its own.
     @Override
     void execute(Runnable work);

@@ -101,6 +101,16 @@ final class DevCluster implements AutoCloseable {
         process.onExit().join();
     }
 
+    /// Sends a signal, such as STOP, to a node that has not been restarted.
+    void signal(int node, String name) {
+        try (var kill = ChildProcess.start(
+                "kill",
+                home,
+                List.of("sh", "-c", "kill -" + name + " " + process(node).pid()))) {
+            kill.awaitSuccess();
+        }
+    }
+
     /// Sends SIGTERM to a node and waits for its end.
     void stop(int node) {
         var child = restarted.remove(node);

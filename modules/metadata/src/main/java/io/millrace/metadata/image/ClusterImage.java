@@ -214,6 +214,11 @@ public final class ClusterImage {
         return topics.deletedIds().contains(id);
     }
 
+    /// Whether [#wasDeleted] is true for every topic that was ever deleted.
+    public boolean knowsAllDeletions() {
+        return topics.deletedIds().size() < TopicsImage.MAX_DELETED_IDS;
+    }
+
     public Optional<Node> node(int id) {
         return Optional.ofNullable(nodes.get(id));
     }

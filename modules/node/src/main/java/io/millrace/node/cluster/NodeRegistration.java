@@ -223,8 +223,8 @@ public final class NodeRegistration {
         long index = -1;
         while (true) {
             long lastIndex = index;
-            var image =
-                    BlockingLoopCall.await(loop, () -> quorum.imageAfter(lastIndex, loop), subject, COMMAND_TIMEOUT);
+            var image = BlockingLoopCall.await(
+                    loop, () -> quorum.imageAfter(lastIndex, loop), quorum.diverged(), subject, COMMAND_TIMEOUT);
             if (condition.test(image)) return;
             index = image.index();
         }
@@ -233,6 +233,7 @@ public final class NodeRegistration {
     private ControllerResponse submit(ControllerCommand command, Duration timeout)
             throws StartupException, InterruptedException {
         if (isReplaced.getAsBoolean()) throw StartupException.of("a recovery has replaced the metadata quorum");
-        return BlockingLoopCall.await(loop, () -> quorum.submit(command, loop), "the metadata quorum", timeout);
+        return BlockingLoopCall.await(
+                loop, () -> quorum.submit(command, loop), quorum.diverged(), "the metadata quorum", timeout);
     }
 }

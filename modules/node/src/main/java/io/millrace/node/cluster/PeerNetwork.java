@@ -23,6 +23,7 @@ import io.millrace.quorum.PeerAddressFile;
 import io.millrace.quorum.PeerAddresses;
 import io.millrace.quorum.Quorum;
 import io.millrace.quorum.QuorumContext;
+import io.millrace.quorum.ratis.ElectionTimes;
 import io.millrace.quorum.ratis.RatisStorage;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerApi;
@@ -85,6 +86,10 @@ public final class PeerNetwork implements AutoCloseable {
             var defaultHost =
                     config.needsAdvertisedHost() ? AdvertisedHost.determine(identity.nodeId(), peerAddresses) : "";
             var advertisedAddress = advertisedAddress(config, defaultHost, address.getPort());
+            var lastAddress = peerAddresses.addressOf(identity.nodeId());
+            if (lastAddress.isPresent() && !peerAddresses.others().isEmpty())
+                CloneCheck.run(
+                        identity, lastAddress.get(), credentials.keyFile().key(), loops);
             if (!peerAddresses.others().isEmpty()) peerAddresses.updateOwn(advertisedAddress);
             var qualifiedId = Generation.read(dataDir).qualify(identity.clusterId());
             var self =
@@ -101,7 +106,9 @@ public final class PeerNetwork implements AutoCloseable {
                             dataDir.resolve(DataDirSetup.METADATA_DIR),
                             qualifiedId,
                             identity.nodeId(),
-                            ServerSettings.electionTimeout(config.values())),
+                            new ElectionTimes(
+                                    ServerSettings.electionTimeout(config.values()),
+                                    config.values().get(ServerSettings.RESTART_WAIT))),
                     new RpcChannelFactory(loops, key, () -> self),
                     peerServer,
                     peerAddresses);

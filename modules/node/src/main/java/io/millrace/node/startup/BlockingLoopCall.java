@@ -2,6 +2,7 @@ package io.millrace.node.startup;
 
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -21,7 +22,15 @@ public final class BlockingLoopCall {
     /// @throws StartupException when the promise does not complete in time, or `task` throws
     public static <T> T await(Loop loop, Supplier<Promise<T>> task, String subject, Duration timeout)
             throws StartupException, InterruptedException {
+        return await(loop, task, new CompletableFuture<>(), subject, timeout);
+    }
+
+    /// The same, but fails as soon as `abort` completes.
+    public static <T> T await(
+            Loop loop, Supplier<Promise<T>> task, CompletableFuture<?> abort, String subject, Duration timeout)
+            throws StartupException, InterruptedException {
         var future = new CompletableFuture<T>();
+        var _ = abort.thenRun(() -> future.completeExceptionally(new IOException("this node starts again")));
         loop.execute(() -> {
             try {
                 task.get().thenAccept(future::complete);

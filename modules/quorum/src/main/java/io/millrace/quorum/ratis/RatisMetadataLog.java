@@ -94,6 +94,7 @@ public final class RatisMetadataLog implements MetadataLog {
     private final RatisContactTimes contactTimes = new RatisContactTimes();
     private final RaftProperties properties;
     private final ElectionBackoff backoff;
+    private final FirstElection firstElection;
     private final RaftGroupId groupId;
     private final RatisGroupFiles files;
     private final RaftPeerId peerId;
@@ -110,7 +111,7 @@ public final class RatisMetadataLog implements MetadataLog {
     /// @param clusterId the id of its cluster
     /// @param nodeId    this node
     public RatisMetadataLog(Path dir, String clusterId, int nodeId) {
-        this(dir, clusterId, nodeId, true, RaftTransport.NO_PEERS, RatisConfig.DEFAULT_ELECTION_TIMEOUT);
+        this(dir, clusterId, nodeId, true, RaftTransport.NO_PEERS, ElectionTimes.WITHOUT_WAIT);
     }
 
     /// @param mayBootstrap whether a new log may start with this node as the only voter. Otherwise it waits until
@@ -122,14 +123,15 @@ public final class RatisMetadataLog implements MetadataLog {
             int nodeId,
             boolean mayBootstrap,
             RaftTransport transport,
-            Duration electionTimeout) {
+            ElectionTimes times) {
         this.dir = dir;
         this.mayBootstrap = mayBootstrap;
         this.transport = transport;
         this.properties = RatisConfig.of(dir, transport.peers().isEmpty());
-        RatisConfig.setElectionTimeout(properties, electionTimeout);
+        RatisConfig.setElectionTimeout(properties, times.timeout());
+        this.firstElection = new FirstElection(times.restartWait(), () -> state().voters());
         this.backoff =
-                new ElectionBackoff(electionTimeout, timeout -> RatisConfig.setElectionTimeout(properties, timeout));
+                new ElectionBackoff(times.timeout(), timeout -> RatisConfig.setElectionTimeout(properties, timeout));
         this.groupId = groupId(clusterId);
         this.files = new RatisGroupFiles(dir.resolve(groupId.getUuid().toString()));
         this.peerId = RatisPeerNames.peerId(nodeId);
@@ -180,7 +182,7 @@ public final class RatisMetadataLog implements MetadataLog {
                     .setGroup(RaftGroup.valueOf(groupId, voters))
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .setProperties(properties)
-                    .setParameters(RatisRpc.parameters(transport, contactTimes, backoff))
+                    .setParameters(RatisRpc.parameters(transport, contactTimes, backoff, firstElection))
                     .setStateMachineRegistry(_ -> {
                         RatisConfig.beforeGroupStarts(properties);
                         return newMachine;
@@ -336,7 +338,7 @@ public final class RatisMetadataLog implements MetadataLog {
         if (message.hasRemaining() && message.get(message.position()) == RatisSnapshotTransfer.REQUEST)
             return RatisSnapshotTransfer.respond(running(), groupId, files, message.position(message.position() + 1));
         if (hasEnded()) throw new IOException("the metadata log in " + dir + " has stopped");
-        return RatisRpc.handle(running(), message, backoff);
+        return RatisRpc.handle(running(), message, backoff, firstElection);
     }
 
     private RaftServer running() throws IOException {

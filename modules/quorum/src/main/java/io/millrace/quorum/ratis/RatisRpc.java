@@ -1,5 +1,6 @@
 package io.millrace.quorum.ratis;
 
+import io.millrace.quorum.DivergedLogException;
 import io.millrace.quorum.RaftTransport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -8,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.client.ClientFactory;
 import org.apache.ratis.client.RaftClientRpc;
 import org.apache.ratis.conf.Parameters;
@@ -23,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -33,6 +36,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.leader.SteadyLogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.util.IOUtils;
@@ -55,11 +59,15 @@ public final class RatisRpc implements RpcType {
     private static final byte ELECT = 4;
 
     /// @param contactTimes notified of every voter that follows this one
-    static Parameters parameters(RaftTransport transport, RatisContactTimes contactTimes, ElectionBackoff backoff) {
+    static Parameters parameters(
+            RaftTransport transport,
+            RatisContactTimes contactTimes,
+            ElectionBackoff backoff,
+            FirstElection firstElection) {
         var parameters = new Parameters();
         parameters.put(
                 FACTORY_KEY,
-                new Factory(new TransportServerRpc(new RatisRpc(), transport, contactTimes, backoff)),
+                new Factory(new TransportServerRpc(new RatisRpc(), transport, contactTimes, backoff, firstElection)),
                 Factory.class);
         return parameters;
     }
@@ -68,11 +76,13 @@ public final class RatisRpc implements RpcType {
     ///
     /// @return the response of `server`
     /// @throws IOException when the server cannot respond, or the message is invalid
-    static ByteBuffer handle(RaftServer server, ByteBuffer message, ElectionBackoff backoff) throws IOException {
+    static ByteBuffer handle(
+            RaftServer server, ByteBuffer message, ElectionBackoff backoff, FirstElection firstElection)
+            throws IOException {
         if (!message.hasRemaining()) throw new IOException("an empty message of a voter");
         byte type = message.get();
         MessageLite response = switch (type) {
-            case APPEND -> appendEntries(server, AppendEntriesRequestProto.parseFrom(message), backoff);
+            case APPEND -> appendEntries(server, AppendEntriesRequestProto.parseFrom(message), backoff, firstElection);
             case VOTE -> requestVote(server, RequestVoteRequestProto.parseFrom(message));
             case SNAPSHOT -> server.installSnapshot(InstallSnapshotRequestProto.parseFrom(message));
             case ELECT -> server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(message));
@@ -82,10 +92,28 @@ public final class RatisRpc implements RpcType {
     }
 
     private static MessageLite appendEntries(
-            RaftServer server, AppendEntriesRequestProto request, ElectionBackoff backoff) throws IOException {
+            RaftServer server, AppendEntriesRequestProto request, ElectionBackoff backoff, FirstElection firstElection)
+            throws IOException {
         var leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         backoff.onContact(RatisPeerNames.nodeId(leader), request.getLeaderTerm(), System.nanoTime());
-        return server.appendEntries(request);
+        refuseIfDiverged(server, request);
+        var response = server.appendEntries(request);
+        if (response.getResult() == AppendResult.SUCCESS) firstElection.onLeader();
+        return response;
+    }
+
+    /// Terms never decrease along a log. So a leader with a later term at or before the applied index of this voter
+    /// has replaced committed entries.
+    private static void refuseIfDiverged(RaftServer server, AppendEntriesRequestProto request) throws IOException {
+        var group =
+                RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+        var applied = server.getDivision(group).getStateMachine().getLastAppliedTermIndex();
+        if (applied == null) return;
+        var entries = Stream.concat(
+                Stream.of(TermIndex.valueOf(request.getPreviousLog())),
+                request.getEntriesList().stream().map(TermIndex::valueOf));
+        if (entries.anyMatch(entry -> entry.getIndex() <= applied.getIndex() && entry.getTerm() > applied.getTerm()))
+            throw new DivergedLogException("the leader has replaced the committed entry " + applied);
     }
 
     private static MessageLite requestVote(RaftServer server, RequestVoteRequestProto request) throws IOException {
@@ -127,12 +155,17 @@ public final class RatisRpc implements RpcType {
     }
 
     private record TransportServerRpc(
-            RpcType rpcType, RaftTransport transport, RatisContactTimes contactTimes, ElectionBackoff backoff)
+            RpcType rpcType,
+            RaftTransport transport,
+            RatisContactTimes contactTimes,
+            ElectionBackoff backoff,
+            FirstElection firstElection)
             implements RaftServerRpc {
 
         @Override
         public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
             long requestNs = contactTimes.nowNs();
+            firstElection.onLeader();
             var response = send(APPEND, request.getServerRequest(), request, AppendEntriesReplyProto.parser());
             backoff.onContact(receiverId(request.getServerRequest()), request.getLeaderTerm(), contactTimes.nowNs());
             // Do not pass NOT_LEADER on to Ratis. This thread would then wait for a lock whose owner waits for
@@ -150,7 +183,7 @@ public final class RatisRpc implements RpcType {
             long requestNs = contactTimes.nowNs();
             var response = send(VOTE, request.getServerRequest(), request, RequestVoteReplyProto.parser());
             backoff.onDelay(requestNs, contactTimes.nowNs());
-            return response;
+            return firstElection.onResponse(receiverId(request.getServerRequest()), request, response);
         }
 
         @Override

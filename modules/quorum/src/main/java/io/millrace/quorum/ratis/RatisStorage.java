@@ -6,7 +6,6 @@ import io.millrace.quorum.VoterStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -21,25 +20,25 @@ public final class RatisStorage implements VoterStorage {
     private final Path dir;
     private final String clusterId;
     private final int nodeId;
-    private final Duration electionTimeout;
+    private final ElectionTimes times;
 
     /// Ratis blocks its callers. These are daemon threads, so they do not keep the process alive.
     private final ExecutorService executor = Executors.newCachedThreadPool(
             work -> Thread.ofPlatform().name("voter").daemon().unstarted(work));
 
-    /// With the default election timeout.
+    /// With the default election timeout, and no wait for absent voters.
     public RatisStorage(Path dir, String clusterId, int nodeId) {
-        this(dir, clusterId, nodeId, RatisConfig.DEFAULT_ELECTION_TIMEOUT);
+        this(dir, clusterId, nodeId, ElectionTimes.WITHOUT_WAIT);
     }
 
     /// @param dir       a directory for this log alone; created when this node becomes a voter
     /// @param clusterId the id of its cluster
     /// @param nodeId    this node
-    public RatisStorage(Path dir, String clusterId, int nodeId, Duration electionTimeout) {
+    public RatisStorage(Path dir, String clusterId, int nodeId, ElectionTimes times) {
         this.dir = dir;
         this.clusterId = clusterId;
         this.nodeId = nodeId;
-        this.electionTimeout = electionTimeout;
+        this.times = times;
     }
 
     /// Checks that Ratis will sync its directories, which depends on the order of the class path: see [FileUtils].
@@ -68,7 +67,7 @@ public final class RatisStorage implements VoterStorage {
 
     @Override
     public MetadataLog createLog(boolean mayBootstrap, RaftTransport transport) {
-        return new RatisMetadataLog(dir, clusterId, nodeId, mayBootstrap, transport, electionTimeout);
+        return new RatisMetadataLog(dir, clusterId, nodeId, mayBootstrap, transport, times);
     }
 
     @Override
@@ -76,6 +75,15 @@ public final class RatisStorage implements VoterStorage {
         try (var files = Files.walk(dir)) {
             for (var file : files.sorted(Comparator.reverseOrder()).toList()) Files.delete(file);
         }
+    }
+
+    @Override
+    public void setLogAside() throws IOException {
+        FileUtils.move(
+                dir.toFile(),
+                dir.resolveSibling(dir.getFileName() + ".diverged-" + System.currentTimeMillis())
+                        .toFile());
+        FileUtils.createDirectories(dir);
     }
 
     @Override

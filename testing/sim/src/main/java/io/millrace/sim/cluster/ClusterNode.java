@@ -277,6 +277,11 @@ final class ClusterNode {
             this.quorum = Quorum.open(quorumContext, new Controller(settings.configSchema()), mainLoop, host.clock());
             host.simulation().network().listen(process, CLUSTER_PORT, PeerAddresses.LISTENER, peerServer);
             compareImagesAfter(0);
+            var _ = quorum.diverged()
+                    .thenRun(() -> mainLoop.execute(() -> {
+                        throw new InvariantViolation(
+                                "M3", "node %d finds that its metadata has diverged".formatted(id()));
+                    }));
         }
 
         /// Compares every cluster image of this node with those of other nodes at the same index.

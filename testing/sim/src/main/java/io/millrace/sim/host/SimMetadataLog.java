@@ -147,6 +147,11 @@ final class SimMetadataLog implements MetadataLog {
         return leaderTerm() != null || nowNs() - lastContactNs < TimeUnit.MILLISECONDS.toNanos(MIN_ELECTION_TIMEOUT_MS);
     }
 
+    /// Whether it has led or followed since its start.
+    boolean hasHadLeader() {
+        return leaderTerm != null || lastContactNs != 0;
+    }
+
     /// Learns of a term. If it is later than its own, the voter steps down.
     void onTerm(long term) {
         if (term <= storage.term()) return;

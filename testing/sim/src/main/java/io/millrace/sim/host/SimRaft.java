@@ -1,5 +1,6 @@
 package io.millrace.sim.host;
 
+import io.millrace.quorum.SkippedTerms;
 import io.millrace.sim.InvariantViolation;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -239,6 +240,7 @@ public final class SimRaft {
                 .toList();
         if (supporters.size() <= voters.size() / 2) return;
         term++;
+        if (!log.hasHadLeader() && supporters.size() < voters.size()) term = SkippedTerms.after(term, 0);
         boolean isSplit = !leaderHasLeft && voters.size() > 1 && random.nextInt(RARE_EVENT_ONE_IN) == 0;
         if (isSplit) {
             simulation.trace(() -> "votes are split, and the metadata log has no leader in term " + term);

@@ -3,6 +3,7 @@ package io.millrace.sim.host;
 import io.millrace.quorum.MetadataLog;
 import io.millrace.quorum.RaftTransport;
 import io.millrace.quorum.VoterStorage;
+import io.millrace.sim.InvariantViolation;
 import java.util.List;
 
 /// The Raft state that a voter keeps across restarts: term, log end, voter set and latest snapshot. Entries before
@@ -105,6 +106,12 @@ public final class SimVoterStorage {
                 voters = List.of();
                 snapshotIndex = 0;
                 snapshot = new byte[0];
+            }
+
+            @Override
+            public void setLogAside() {
+                throw new InvariantViolation(
+                        "M3", "a metadata log has diverged, although simulated voters forget nothing");
             }
 
             @Override

@@ -1,0 +1,52 @@
+package io.millrace.metadata.controller;
+
+import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The records with which a controller skips the producer ids and epochs that an absent voter may know.
+public final class SkippedEpochs {
+
+    private static final int MIN_EPOCH_GAP = 100;
+    private static final int PRODUCER_IDS_PER_TERM = 1_000;
+
+    private SkippedEpochs() {}
+
+    /// Epochs and ids advance with the Raft term, so a later skip from the same image goes further.
+    ///
+    /// @param lastTerm the term of the last entry in `image`
+    public static List<MetadataRecord> of(ClusterImage image, long lastTerm, long term) {
+        var voters = image.properties().voters();
+        if (voters.isEmpty() || !image.level().includes(ClusterLevel.VERIFIED_REPLICAS)) return List.of();
+        int node = voters.getFirst();
+        // the first block may move the cluster to its own range of ids
+        var records = new ArrayList<>(ClusterRules.allocateProducerIds(image, new AllocateProducerIds(node))
+                .records());
+        long nextId = image.after(records, image.index()).properties().nextProducerId();
+        records.add(new ProducerIdsAllocated(node, nextId + (term - lastTerm) * PRODUCER_IDS_PER_TERM));
+        records.addAll(new LeaderAndIsrRules(image)
+                .applyToAll((_, state) ->
+                        state.inEpoch(Math.max(state.leaderEpoch() + MIN_EPOCH_GAP, Math.toIntExact(term)))));
+        return records;
+    }
+
+    /// Whether two committed images cannot be of the same log: `own` has entries that a quorum lost before it
+    /// skipped.
+    public static boolean haveDiverged(ClusterImage own, ClusterImage current) {
+        boolean hasLaterIds =
+                current.properties().nextProducerId() > own.properties().nextProducerId();
+        if (current.index() <= own.index() && hasLaterIds) return true;
+        return current.index() >= own.index()
+                && current.knowsAllDeletions()
+                && own.topics().stream()
+                        .anyMatch(topic -> !current.wasDeleted(topic.id())
+                                && current.topic(topic.id())
+                                        .filter(now -> now.partitions().size()
+                                                >= topic.partitions().size())
+                                        .isEmpty());
+    }
+}

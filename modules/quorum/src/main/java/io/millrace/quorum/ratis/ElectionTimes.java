@@ -1,0 +1,12 @@
+package io.millrace.quorum.ratis;
+
+import java.time.Duration;
+
+/// The settings of elections among the voters.
+///
+/// @param timeout     see [ElectionBackoff]
+/// @param restartWait see [FirstElection]
+public record ElectionTimes(Duration timeout, Duration restartWait) {
+
+    static final ElectionTimes WITHOUT_WAIT = new ElectionTimes(RatisConfig.DEFAULT_ELECTION_TIMEOUT, Duration.ZERO);
+}
