@@ -135,7 +135,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: millrace
-          image: millrace:0.3.0
+          image: millrace:0.4.0
           command: [/bin/sh, -euc]
           args:
             - |
