@@ -104,7 +104,10 @@ final class IdleTransactionsWorkload implements Workload {
         if (code == Errors.NONE) return true;
         long shortestMs = Math.min(timers.transactionalIdMs(), TRANSACTION_TIMEOUT_MS);
         boolean isExplained = mayBeReplaced || Timers.mayHavePassed(shortestMs, usedNs, client.nowNs());
-        if (!OVER.contains(code) || !isExplained)
+        // as in Kafka, a partition that has forgotten the aborted transaction expects the next to begin at 0
+        boolean isForgotten = code == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER
+                && Timers.mayHavePassed(timers.producerIdMs(), usedNs, client.nowNs());
+        if (!(OVER.contains(code) || isForgotten) || !isExplained)
             throw new InvariantViolation("P3", "%s got the error %s".formatted(this, code));
         initialize();
         return false;
