@@ -1,6 +1,7 @@
 package io.millrace.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -93,6 +94,21 @@ class LostFilesTest {
         log.close();
         rig.openLog();
         assertEquals(aborted, ReadCommittedResult.abortedIn(rig.log()));
+    }
+
+    @Test
+    void aLogWithoutItsOnlySegmentCanBeFetchedAgain() throws IOException {
+        rig.open().append(LogFixture.batch(1, 20, 1), 1);
+        rig.close();
+        rig.disk.delete(rig.file(0, ".log"));
+        var log = rig.open();
+        assertEquals(List.of(new OffsetRange(0, 1)), log.quarantinedRanges());
+        rig.work.runCommitsAndSyncs();
+        rig.work.runDelayed();
+        log.applyRetention();
+        log.truncateTo(0);
+        assertEquals(0, log.endOffset());
+        assertFalse(log.hasQuarantinedRecords());
     }
 
     /// The contents to try, by their description. [CorruptFilesTest] flips the bits of segments.

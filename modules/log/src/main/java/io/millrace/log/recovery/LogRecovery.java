@@ -234,6 +234,8 @@ public final class LogRecovery {
     /// Offsets are never reused: the next segment begins after the lost records that were acknowledged.
     private void continueAfterMissing() throws IOException {
         quarantineMissing(endOffset(), durablePoint);
+        // retention would take an empty segment for one before the start offset
+        segments.getLast().extendTo(durablePoint);
         segments.getLast().closeForAppends();
         segments.add(createSegment(durablePoint));
         snapshots.writeIfMissing(producerStates, durablePoint);
@@ -311,6 +313,7 @@ public final class LogRecovery {
             } else {
                 segments.get(i).closeForAppends();
                 segments.get(i).files().close();
+                if (!isGap) segments.get(i).extendTo(next);
                 if (isGap) restoreProducersAfterGap(i + 1);
                 else snapshots.write(producerStates, segments.get(i).endOffset());
             }
