@@ -100,6 +100,10 @@ class ReleasedDataScenario {
             assertEquals(List.of("three"), run(bootstrap, "consume", "mails", "--share-group", "mails", "--max", "1"));
             assertEquals(numbers(100, "%d"), run(bootstrap, "consume", "far"), "the mirror of a paused link");
             assertTrue(String.join("", run(bootstrap, "link", "list", "--json")).contains("\"east\""));
+
+            run(bootstrap, "config", "set", "--topic", "orders", "unclean.leader.election.enable=true");
+            var dryRun = run(bootstrap, "cluster", "upgrade", "--dry-run");
+            assertTrue(dryRun.stream().anyMatch(line -> line.endsWith("in a failover: orders")), dryRun::toString);
         }
     }
 

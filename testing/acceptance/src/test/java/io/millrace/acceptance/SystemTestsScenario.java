@@ -43,7 +43,7 @@ class SystemTestsScenario {
 
     /// The launcher of the release builds it from its sources in the history of this repository.
     @ParameterizedTest
-    @ValueSource(strings = {"9677a8e", "1c087a8"})
+    @ValueSource(strings = {"9677a8e", "1c087a8", "a18a764"})
     void aClusterOfAReleaseIsUpgraded(String release, @TempDir Path checkout) {
         var build = "git -C \"$1\" archive \"$2\" | tar x && MILLRACE_AOT=off bin/millrace --version";
         var command = List.of("sh", "-c", build, "sh", SCRIPTS.resolve("../..").toString(), release);

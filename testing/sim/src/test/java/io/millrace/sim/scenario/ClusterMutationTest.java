@@ -26,6 +26,13 @@ class ClusterMutationTest {
                         new CallInstead("writtenEnd"),
                         24),
                 new Mutation(
+                        "take the logs of restarted replicas for equal",
+                        "R7 R9",
+                        "metadata.controller.LogPosition",
+                        "isAheadOf",
+                        new ReturnValue(false),
+                        1),
+                new Mutation(
                         "acknowledge before the sync",
                         "R2 R9 R1",
                         "logdir.CommitWriter",
