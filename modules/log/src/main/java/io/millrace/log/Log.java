@@ -279,6 +279,11 @@ public final class Log {
         truncation.truncateTo(newEndOffset);
     }
 
+    /// Copies the records from `offset` on to a file that only a person deletes. Waits for the disk.
+    public Path saveFrom(long offset) throws IOException {
+        return truncation.saveFrom(offset);
+    }
+
     /// The state of all producers at `offset`, the start of a segment, for a replica whose log begins there. It
     /// may need that to recognise retries of deleted records. Null if it is unknown. Blocks; any thread.
     public @Nullable ByteBuffer readProducerSnapshot(long offset) {

@@ -1,6 +1,8 @@
 package io.millrace.log;
 
 import io.millrace.log.producer.ProducerSnapshot;
+import io.millrace.log.quarantine.QuarantineFiles;
+import io.millrace.logdir.LogFileNames;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -48,6 +50,28 @@ final class LogTruncation {
         long before = log.endOffset();
         run(() -> log.deleteLater(removeFrom(newEndOffset)));
         LOG.info("truncated {} from end offset {} to {}", log.name(), before, log.endOffset());
+    }
+
+    /// See [Log#saveFrom]. The name has the end offset too, so an interrupted truncation overwrites no longer copy.
+    Path saveFrom(long offset) throws IOException {
+        log.write();
+        var disk = components.partitionDir().disk();
+        var path = LogFileNames.of(log.dir(), offset, "-" + log.endOffset() + LogFileNames.TRUNCATED_SUFFIX);
+        try (var copy = disk.openToAppend(path)) {
+            copy.truncate(0);
+            for (var segment : components.segments().all()) {
+                if (segment.endOffset() <= offset) continue;
+                int fromBytes = segment.baseOffset() < offset
+                        ? segment.boundaryAtOrBefore(offset).positionBytes()
+                        : 0;
+                try (var records = disk.openToRead(segment.files().recordFile())) {
+                    QuarantineFiles.copy(records, fromBytes, segment.sizeBytes(), copy);
+                }
+            }
+            copy.sync();
+        }
+        disk.syncDirectory(log.dir());
+        return path;
     }
 
     /// See [Log#truncateFullyAndStartAt].

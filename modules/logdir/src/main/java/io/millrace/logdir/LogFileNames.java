@@ -15,6 +15,9 @@ public final class LogFileNames {
     /// The suffix of a segment file that is to be deleted.
     public static final String DELETED_SUFFIX = ".deleted";
 
+    /// Records that a replica has truncated although they may have been acknowledged.
+    public static final String TRUNCATED_SUFFIX = ".truncated";
+
     /// The suffix of a file that compaction is still writing. Recovery deletes it.
     public static final String CLEANED_SUFFIX = ".cleaned";
 

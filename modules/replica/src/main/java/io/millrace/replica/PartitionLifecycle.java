@@ -214,6 +214,8 @@ final class PartitionLifecycle {
         var slot = slotOf(partition);
         if (slot == null) return;
         LogDirectory.BlockingOperation operation = switch (action) {
+            case FollowerState.Action.Truncate(long end)
+            when TruncationGuard.hasMissedComparison(partition) -> log -> TruncationGuard.saveAndTruncate(log, end);
             case FollowerState.Action.Truncate(long end) -> log -> log.truncateTo(end);
             case FollowerState.Action.Restart(long start, var producers) ->
                 log -> log.truncateFullyAndStartAt(start, producers);

@@ -1,11 +1,13 @@
 package io.millrace.replica;
 
+import io.millrace.log.Log;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
 import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.net.Loop;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -60,12 +62,29 @@ final class TruncationGuard {
                     partition.highWatermark() - 1);
             return true;
         }
-        // after a crash, the high watermark of a replica is a few seconds old
-        boolean mayBeCommitted =
-                isCommitted || partition.state().verification().uncompared().contains(context.nodeId());
+        boolean mayBeCommitted = isCommitted || hasMissedComparison(partition);
         if (mayBeCommitted && leaderHighWatermark <= end && awaitsComparison(partition)) return false;
         if (isCommitted && conflicts.add(partition)) reportConflict(partition, end);
         return !isCommitted;
+    }
+
+    /// Whether the leader was chosen without this replica and without proof. Then records above the high watermark of
+    /// this replica may be committed: after a crash, it is a few seconds old.
+    static boolean hasMissedComparison(Partition partition) {
+        return partition
+                .state()
+                .verification()
+                .uncompared()
+                .contains(partition.leadership().nodeId());
+    }
+
+    /// Truncates the log of a replica that [#hasMissedComparison]. Runs on a file thread.
+    static void saveAndTruncate(Log log, long end) throws IOException {
+        LOG.warn("""
+                partition {}: its leader was elected without this node, and lacks the records from offset {} on. \
+                They may have been acknowledged if another node has an older disk, so they are saved in {}. Read \
+                the file with `millrace log dump --records`, and delete it""", log.name(), end, log.saveFrom(end));
+        log.truncateTo(end);
     }
 
     /// At lower feature levels, the only sign of an unclean election is that the replica is not eligible any more.

@@ -167,8 +167,9 @@ class FollowerTest extends ReplicationTest {
     }
 
     @Test
-    void aReplicaThatMissedTheElectionOffersItsRecordsBeforeItTruncates() {
-        fetched(batch(0, 1), 0, 0);
+    void aReplicaThatMissedTheElectionOffersItsRecordsBeforeItTruncates() throws IOException {
+        var batch = batch(0, 1);
+        fetched(batch.duplicate(), 0, 0);
         var missed = Verification.NONE.withUncompared(List.of(1));
         leadsAlone(2, missed);
         diverged(1, 0);
@@ -176,6 +177,8 @@ class FollowerTest extends ReplicationTest {
         acceptComparison(2);
         leadsAlone(4, missed);
         diverged(1, 0);
+        assertEquals(
+                batch, ByteBuffer.wrap(Files.readAllBytes(dir.resolve("orders-0/00000000000000000000-3.truncated"))));
         assertEquals(0, partition().logEndOffset());
     }
 

@@ -52,7 +52,7 @@ final class LogDump extends CliCommand {
 
     @Parameters(
             paramLabel = "PATH",
-            description = "A .log, .quarantined, .index or .timeindex file, or a partition directory.")
+            description = "A .log, .quarantined, .truncated, .index or .timeindex file, or a partition directory.")
     private Path path = Path.of("");
 
     @Option(names = "--records", description = "Also print the records of each batch.")
@@ -83,7 +83,7 @@ final class LogDump extends CliCommand {
         if (name.endsWith(".timeindex")) {
             return dumpIndex(IndexEntries.readTimeIndex(path, PartitionDir.baseOffset(path)), false);
         }
-        if (name.endsWith(".log") || isQuarantineFile(path)) return dumpSegment(path);
+        if (name.endsWith(".log") || name.endsWith(".truncated") || isQuarantineFile(path)) return dumpSegment(path);
         throw new CommandException(
                 ExitCode.USAGE,
                 path + " is not a log or index file",

@@ -52,9 +52,14 @@ public final class QuarantineFiles {
 
     /// Appends the bytes of a range to another file.
     static void copy(DiskFile from, IntegrityScan.ScannedRange range, DiskFile to) throws IOException {
+        copy(from, range.fromBytes(), range.endBytes(), to);
+    }
+
+    /// The same for the bytes between two positions.
+    public static void copy(DiskFile from, long fromBytes, long endBytes, DiskFile to) throws IOException {
         var chunk = ByteBuffer.allocate(DiskFile.PAGE_CACHE_READ_BYTES);
-        for (long position = range.fromBytes(); position < range.endBytes(); position += chunk.limit()) {
-            chunk.clear().limit((int) Math.min(chunk.capacity(), range.endBytes() - position));
+        for (long position = fromBytes; position < endBytes; position += chunk.limit()) {
+            chunk.clear().limit((int) Math.min(chunk.capacity(), endBytes - position));
             from.readFully(chunk, position);
             if (chunk.position() == 0) break;
             to.append(new ByteBuffer[] {chunk.flip()}, 1);

@@ -49,6 +49,7 @@ final class LeftoverFiles {
                     && !name.equals(LogFileNames.SEGMENT_CHECKPOINT)
                     && !name.startsWith(LogFileNames.TOPIC_ID_PREFIX)
                     && !name.startsWith(Quarantine.FILE)
+                    && !name.endsWith(LogFileNames.TRUNCATED_SUFFIX)
                     && KNOWN_SUFFIXES.stream()
                             .noneMatch(suffix ->
                                     LogFileNames.parseOffset(name, suffix).isPresent())) {

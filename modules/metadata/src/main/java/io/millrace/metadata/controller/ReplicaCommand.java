@@ -102,7 +102,7 @@ public sealed interface ReplicaCommand extends ControllerCommand {
     /// @param leader    [PartitionState#NO_LEADER] if the partition has to wait for an absent replica
     /// @param isUnclean whether records are given up
     /// @param stale     the eligible leaders that lack committed records
-    /// @param absent    the replicas that did not take part
+    /// @param absent    the replicas that did not take part, if they may have further committed records
     record ComparedLogs(
             PartitionId partition,
             int partitionEpoch,

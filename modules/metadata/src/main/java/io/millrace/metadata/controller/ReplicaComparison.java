@@ -72,7 +72,11 @@ public final class ReplicaComparison {
         boolean isEligibleAbsent = eligible.size() < state.eligibleLeaders().size();
         if (stale.equals(eligible) && isEligibleAbsent) return result(PartitionState.NO_LEADER, false, stale);
         boolean isProven = eligible.size() > 1 && !stale.equals(eligible);
-        return isProven || isFinal ? result(best(contenders), false, stale) : Optional.empty();
+        if (!isProven && !isFinal) return Optional.empty();
+        // after skipped epochs, the eligible leaders may not be the latest that there were
+        boolean mayHaveSkipped = state.leaderEpoch() - bestEligible.lastEpoch() >= SkippedEpochs.MIN_EPOCH_GAP;
+        var missed = isProven && !mayHaveSkipped ? List.<Integer>of() : absent();
+        return Optional.of(new ComparedLogs(id, state.partitionEpoch(), best(contenders), false, stale, missed));
     }
 
     /// Whether a replica that is not eligible may lead instead of the best eligible leader. Its further records

@@ -11,7 +11,7 @@ import java.util.List;
 /// The records with which a controller skips the producer ids and epochs that an absent voter may know.
 public final class SkippedEpochs {
 
-    private static final int MIN_EPOCH_GAP = 100;
+    static final int MIN_EPOCH_GAP = 100;
     private static final int PRODUCER_IDS_PER_TERM = 1_000;
 
     private SkippedEpochs() {}

@@ -52,9 +52,7 @@ class ReplicaComparisonTest {
         compare(Map.of(2, COMPLETE, 3, OLD), false);
         assertEquals(2, state().leader());
         assertEquals(List.of(), state().eligibleLeaders());
-        assertEquals(List.of(1), state().verification().uncompared());
-        restart(1);
-        cluster.changeIsr("orders", 1, 2, 3);
+
         assertEquals(Verification.NONE, state().verification());
     }
 
@@ -103,6 +101,7 @@ class ReplicaComparisonTest {
         restart(1, 3);
         compare(Map.of(1, OLD, 3, OLD), true);
         cluster.changeIsr("orders", 1, 3);
+        assertEquals(List.of(2), state().verification().uncompared());
         restart(2);
         var request = new RequestComparison(List.of(new DisputedEpoch(ORDERS, state().leaderEpoch())));
         execute(request);

@@ -50,6 +50,11 @@ final class RatisFileCheck {
         repairTerm(Math.max(snapshot.getTerm(), lastTermInSegments()));
     }
 
+    /// The index that an earlier process has applied; -1 if it is unknown.
+    long lastApplied() throws IOException {
+        return appliedIndex.read();
+    }
+
     /// The entries up to `index` are committed, and on the disk.
     void onApplied(long index) {
         appliedIndex.write(index);

@@ -107,7 +107,8 @@ public final class RatisRpc implements RpcType {
     private static void refuseIfDiverged(RaftServer server, AppendEntriesRequestProto request) throws IOException {
         var group =
                 RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
-        var applied = server.getDivision(group).getStateMachine().getLastAppliedTermIndex();
+        var division = server.getDivision(group);
+        var applied = ((RatisStateMachine) division.getStateMachine()).lastCommittedEntry(division.getRaftLog());
         if (applied == null) return;
         var entries = Stream.concat(
                 Stream.of(TermIndex.valueOf(request.getPreviousLog())),

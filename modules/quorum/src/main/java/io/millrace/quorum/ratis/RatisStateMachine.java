@@ -15,6 +15,7 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
@@ -36,6 +37,10 @@ final class RatisStateMachine extends BaseStateMachine {
     private final RaftGroupId groupId;
     private final RaftPeerId self;
     private final RatisFileCheck fileCheck;
+
+    /// Ratis forgets at a restart which entries after the snapshot are committed. Read by the threads of messages.
+    private volatile long appliedBeforeStart = -1;
+
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private volatile @Nullable RaftLog log;
 
@@ -67,6 +72,7 @@ final class RatisStateMachine extends BaseStateMachine {
                         () -> {
                             super.initialize(server, group, raftStorage);
                             storage.init(raftStorage);
+                            appliedBeforeStart = fileCheck.lastApplied();
                             load(storage.getLatestSnapshot());
                         },
                         IOException.class);
@@ -130,6 +136,15 @@ final class RatisStateMachine extends BaseStateMachine {
         if (index < committedIndex()) return;
         fileCheck.onApplied(index);
         reader.onCaughtUp();
+    }
+
+    /// The last entry that this process or its predecessor has applied; null if there is none.
+    @Nullable
+    TermIndex lastCommittedEntry(RaftLog raftLog) {
+        var applied = getLastAppliedTermIndex();
+        if (applied != null && applied.getIndex() >= appliedBeforeStart) return applied;
+        var earlier = appliedBeforeStart < 0 ? null : raftLog.getTermIndex(appliedBeforeStart);
+        return earlier == null ? applied : earlier;
     }
 
     private long committedIndex() {
