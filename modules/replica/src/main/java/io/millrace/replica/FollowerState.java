@@ -162,10 +162,12 @@ final class FollowerState {
     Action applyFetched(FetchedPartition fetched, int maxBytes) throws IOException {
         if (fetched.code() == Errors.OFFSET_OUT_OF_RANGE) return onOutOfRange(fetched);
         if (fetched.code() != Errors.NONE) return new Action.Backoff("the leader returned " + fetched.code());
-        if (fetched.divergingEpoch() >= 0 || fetched.divergingEnd() >= 0) return onDiverged(fetched);
-
-        var restoration = partition.role().restoration();
+        boolean diverges = fetched.divergingEpoch() >= 0 || fetched.divergingEnd() >= 0;
+        // the epochs of lost records are lost with them, so a difference from there on says nothing of the leader
+        boolean isExplained = partition.hasCorruptRecords() && fetched.divergingEnd() >= partition.firstCorruptOffset();
+        var restoration = !diverges || isExplained ? partition.role().restoration() : null;
         if (restoration != null) return restoration;
+        if (diverges) return onDiverged(fetched);
         var obstacle = checkPurges(fetched.purgePoint());
         if (obstacle != null) return obstacle;
         if (!isConfirmed) truncationGuard.forget(partition);

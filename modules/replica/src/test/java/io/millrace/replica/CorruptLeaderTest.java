@@ -21,6 +21,8 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Node 1 leads a partition that node 2 has as well, and the second of four batches is corrupt in the segment
 /// that is being appended to. Every batch has three records.
@@ -82,8 +84,10 @@ class CorruptLeaderTest extends ReplicationTest {
                 assertInstanceOf(ReadResult.Refused.class, result).code());
     }
 
-    @Test
-    void anotherReplicaIsAskedToLeadAtOnce() throws IOException {
+    /// @param divergingEnd where the new leader finds other epochs, because they were lost with the records; -1 if not
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 6})
+    void anotherReplicaIsAskedToLeadAtOnce(int divergingEnd) throws IOException {
         fixture.close();
         start(2);
         ReplicaFixture.release(read(0));
@@ -99,7 +103,8 @@ class CorruptLeaderTest extends ReplicationTest {
         peers.respond(new IsrAltered(List.of(new AlteredIsr(ORDERS, Errors.NONE, ledByTheOther))));
         fixture.loop.advanceTime(500);
         fixture.runUntilIdle();
-        peers.respondToFetch(new FetchedPartition(ORDERS, Errors.NONE, 12, 0, -1, -1, ByteBuffer.allocate(0)));
+        peers.respondToFetch(new FetchedPartition(
+                ORDERS, Errors.NONE, 12, 0, divergingEnd < 0 ? -1 : 1, divergingEnd, ByteBuffer.allocate(0)));
         fixture.runUntilIdle();
         assertEquals(CORRUPT_OFFSET, partition().logEndOffset());
         assertEquals(CORRUPT_OFFSET, peers.fetchPositions.getFirst().offset());

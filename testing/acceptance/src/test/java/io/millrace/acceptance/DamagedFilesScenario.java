@@ -109,9 +109,9 @@ class DamagedFilesScenario {
         }
     }
 
-    private Map<String, String> settings() {
+    private Map<String, String> settings() throws IOException {
         return TieredTopic.nodeSettings(
-                "file://" + scratch.resolve("bucket"),
+                "file://" + Files.createDirectories(scratch.resolve("bucket")),
                 Map.of(
                         "log.dirs",
                         String.join(",", LOG_DIRS),
