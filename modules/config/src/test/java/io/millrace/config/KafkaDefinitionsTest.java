@@ -234,6 +234,7 @@ class KafkaDefinitionsTest {
                             "cluster.balance",
                             "cluster.balance.grace.ms",
                             "cluster.balance.moves",
+                            "election.restart.wait.ms",
                             "leadership.allowed",
                             "log.durability",
                             "log.record.validation",

@@ -1,6 +1,5 @@
 package io.millrace.sim.workload;
 
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +54,7 @@ final class PartitionProducer {
         private final List<Long> recordIds;
         private boolean isInFlight;
 
-        /// The node to which it was sent last.
-        private @Nullable InetSocketAddress destination;
+        private boolean wasSent;
 
         /// @param number counts the batches of this partition, from 0
         Batch(int number, ByteBuffer bytes, List<Long> recordIds) {
@@ -136,14 +134,14 @@ final class PartitionProducer {
                 retryLater();
                 return;
             }
-            boolean isEarlierElsewhere = false;
+            boolean isEarlierUnanswered = false;
             for (var batch : List.copyOf(unacknowledged)) {
                 if (batch.number >= unacknowledged.getFirst().number + MAX_IN_FLIGHT) break;
-                isEarlierElsewhere |= batch.isInFlight && !leader.equals(batch.destination);
+                isEarlierUnanswered |= batch.isInFlight;
                 if (batch.isInFlight) continue;
                 // as in Kafka's clients, a new batch may overtake earlier batches, and a retry may not
-                if (isEarlierElsewhere && batch.destination != null) break;
-                batch.destination = leader;
+                if (isEarlierUnanswered && batch.wasSent) break;
+                batch.wasSent = true;
                 batch.isInFlight = true;
                 client.<ProduceResponseData>send(leader, request(batch), identity.produceVersion(), RESPONSE_TIMEOUT_MS)
                         .thenAccept(result -> onResponse(
