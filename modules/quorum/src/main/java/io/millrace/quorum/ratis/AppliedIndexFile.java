@@ -1,10 +1,10 @@
 package io.millrace.quorum.ratis;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +31,9 @@ record AppliedIndexFile(Path path) {
     }
 
     void write(long index) {
-        try (var file = new RandomAccessFile(path.toFile(), "rw")) {
-            file.write(ByteBuffer.allocate(BYTES).putLong(index).putLong(~index).array());
+        try {
+            var bytes = ByteBuffer.allocate(BYTES).putLong(index).putLong(~index);
+            Files.write(path, bytes.array(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
             LOG.debug("{} keeps a lower index", path, e);
         }

@@ -5,7 +5,7 @@ import java.time.Duration;
 /// The settings of elections among the voters.
 ///
 /// @param timeout     see [ElectionBackoff]
-/// @param restartWait see [FirstElection]
+/// @param restartWait see [RatisFirstElection]
 public record ElectionTimes(Duration timeout, Duration restartWait) {
 
     static final ElectionTimes WITHOUT_WAIT = new ElectionTimes(RatisConfig.DEFAULT_ELECTION_TIMEOUT, Duration.ZERO);

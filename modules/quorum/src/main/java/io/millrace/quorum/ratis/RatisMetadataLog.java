@@ -94,7 +94,7 @@ public final class RatisMetadataLog implements MetadataLog {
     private final RatisContactTimes contactTimes = new RatisContactTimes();
     private final RaftProperties properties;
     private final ElectionBackoff backoff;
-    private final FirstElection firstElection;
+    private final RatisFirstElection firstElection;
     private final RaftGroupId groupId;
     private final RatisGroupFiles files;
     private final RaftPeerId peerId;
@@ -129,7 +129,7 @@ public final class RatisMetadataLog implements MetadataLog {
         this.transport = transport;
         this.properties = RatisConfig.of(dir, transport.peers().isEmpty());
         RatisConfig.setElectionTimeout(properties, times.timeout());
-        this.firstElection = new FirstElection(times.restartWait(), () -> state().voters());
+        this.firstElection = new RatisFirstElection(times.restartWait(), () -> state().voters());
         this.backoff =
                 new ElectionBackoff(times.timeout(), timeout -> RatisConfig.setElectionTimeout(properties, timeout));
         this.groupId = groupId(clusterId);

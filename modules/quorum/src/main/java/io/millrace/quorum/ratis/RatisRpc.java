@@ -63,7 +63,7 @@ public final class RatisRpc implements RpcType {
             RaftTransport transport,
             RatisContactTimes contactTimes,
             ElectionBackoff backoff,
-            FirstElection firstElection) {
+            RatisFirstElection firstElection) {
         var parameters = new Parameters();
         parameters.put(
                 FACTORY_KEY,
@@ -77,7 +77,7 @@ public final class RatisRpc implements RpcType {
     /// @return the response of `server`
     /// @throws IOException when the server cannot respond, or the message is invalid
     static ByteBuffer handle(
-            RaftServer server, ByteBuffer message, ElectionBackoff backoff, FirstElection firstElection)
+            RaftServer server, ByteBuffer message, ElectionBackoff backoff, RatisFirstElection firstElection)
             throws IOException {
         if (!message.hasRemaining()) throw new IOException("an empty message of a voter");
         byte type = message.get();
@@ -92,7 +92,10 @@ public final class RatisRpc implements RpcType {
     }
 
     private static MessageLite appendEntries(
-            RaftServer server, AppendEntriesRequestProto request, ElectionBackoff backoff, FirstElection firstElection)
+            RaftServer server,
+            AppendEntriesRequestProto request,
+            ElectionBackoff backoff,
+            RatisFirstElection firstElection)
             throws IOException {
         var leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         backoff.onContact(RatisPeerNames.nodeId(leader), request.getLeaderTerm(), System.nanoTime());
@@ -160,7 +163,7 @@ public final class RatisRpc implements RpcType {
             RaftTransport transport,
             RatisContactTimes contactTimes,
             ElectionBackoff backoff,
-            FirstElection firstElection)
+            RatisFirstElection firstElection)
             implements RaftServerRpc {
 
         @Override

@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
 /// After the waiting time a majority is enough, with [SkippedTerms].
 ///
 /// The threads of Ratis and of [RatisStorage] share the lock.
-final class FirstElection {
+final class RatisFirstElection {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FirstElection.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RatisFirstElection.class);
 
     private final Duration wait;
     private final Supplier<List<Integer>> voters;
@@ -31,7 +31,7 @@ final class FirstElection {
     private boolean hasHadLeader;
 
     /// @param voters the current voters, including this node; empty if unknown
-    FirstElection(Duration wait, Supplier<List<Integer>> voters) {
+    RatisFirstElection(Duration wait, Supplier<List<Integer>> voters) {
         this.wait = wait;
         this.voters = voters;
     }
