@@ -161,6 +161,7 @@ final class FollowerState {
     /// Appends what the leader sent to the log's buffer; [ReplicaRole] writes it afterwards.
     Action applyFetched(FetchedPartition fetched, int maxBytes) throws IOException {
         if (fetched.code() == Errors.OFFSET_OUT_OF_RANGE) return onOutOfRange(fetched);
+        if (fetched.code() == Errors.UNKNOWN_LEADER_EPOCH && isOfReplacedQuorum()) return truncateLaterEpochs(fetched);
         if (fetched.code() != Errors.NONE) return new Action.Backoff("the leader returned " + fetched.code());
         boolean diverges = fetched.divergingEpoch() >= 0 || fetched.divergingEnd() >= 0;
         // the epochs of lost records are lost with them, so a difference from there on says nothing of the leader
@@ -223,6 +224,16 @@ final class FollowerState {
                 : local.endOffset();
         long end = local.endOffset() < 0 ? common : Math.min(common, local.endOffset());
         return truncate(end, fetched);
+    }
+
+    private boolean isOfReplacedQuorum() {
+        return lastEpoch() > epoch() && partition.state().supersedes(lastEpoch()) && !isVerified();
+    }
+
+    /// The leader can compare the logs only without the epochs after its own.
+    private Action truncateLaterEpochs(FetchedPartition fetched) {
+        long end = log.epochs().endOffsetFor(epoch(), log.endOffset()).endOffset();
+        return end > log.startOffset() ? truncate(end, fetched) : ifAllowed(new Action.Restart(0, null), end, fetched);
     }
 
     /// Truncates what the leader does not have.

@@ -91,8 +91,7 @@ final class TruncationGuard {
     private boolean isGivenUp(Partition partition) {
         var state = partition.state();
         return !state.isVerified(context.nodeId())
-                && (!canCompareLogs()
-                        || state.verification().isSuperseded(partition.role().lastEpoch()));
+                && (!canCompareLogs() || state.supersedes(partition.role().lastEpoch()));
     }
 
     private boolean canCompareLogs() {

@@ -157,6 +157,26 @@ class FollowerTest extends ReplicationTest {
         assertEquals(0, partition().logEndOffset());
     }
 
+    /// The voters that a recovery has replaced went on without the survivor, and skipped epochs.
+    @Test
+    void recordsOfAReplacedQuorumAreTruncatedWhateverTheirEpoch() {
+        fetched(batch(0, 1), 3, 0);
+        leadsAlone(31_000_000, Verification.NONE);
+        fetched(batch(3, 31_000_000), 6, 0);
+        var refusal = new FetchedPartition(ORDERS, Errors.UNKNOWN_LEADER_EPOCH, -1, -1, -1, -1, NOTHING);
+
+        leadsAlone(100_001, Verification.NONE);
+        fetched(NOTHING, 6, 0); // ends the fetch of the previous epoch
+        peers.respondToFetch(refusal);
+        fixture.runUntilIdle();
+        assertEquals(6, partition().logEndOffset(), "nothing was given up");
+
+        leadsAlone(100_002, new Verification(List.of(), List.of(), 100_002));
+        peers.respondToFetch(refusal);
+        fixture.runUntilIdle();
+        assertEquals(3, partition().logEndOffset());
+    }
+
     @Test
     void anEarlierUncleanElectionDoesNotGiveUpLaterRecords() {
         fetched(batch(0, 1), 3, 0);

@@ -83,7 +83,7 @@ public final class ReplicaComparison {
     /// may be committed although it does not know that. But such a doubt is no reason to bring back deleted
     /// records, or to move the offset at which a link has ended.
     private boolean mayReplace(LogPosition other, LogPosition eligible) {
-        if (!other.isAheadOf(eligible) || state.verification().isSuperseded(other.lastEpoch())) return false;
+        if (!other.isAheadOf(eligible) || state.supersedes(other.lastEpoch())) return false;
         if (other.highWatermark() > eligible.endOffset()) return true;
         var fork = image.links().partition(id).fork();
         boolean isCopied =

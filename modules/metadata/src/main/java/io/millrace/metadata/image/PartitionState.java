@@ -125,6 +125,15 @@ public record PartitionState(
                         && !verification.unverified().contains(replica));
     }
 
+    /// Whether a log may have committed records that were given up. An epoch that has not begun here is of a quorum
+    /// that a recovery has replaced, and that has skipped more epochs than the recovery.
+    ///
+    /// @param lastEpoch the leader epoch of its last record
+    public boolean supersedes(int lastEpoch) {
+        int uncleanEpoch = verification.uncleanEpoch();
+        return uncleanEpoch >= 0 && (lastEpoch < uncleanEpoch || lastEpoch > leaderEpoch);
+    }
+
     public boolean hasLeader() {
         return leader != NO_LEADER;
     }

@@ -23,13 +23,6 @@ public record Verification(List<Integer> unverified, List<Integer> uncompared, i
         uncompared = List.copyOf(uncompared);
     }
 
-    /// Whether a log may have committed records that were given up.
-    ///
-    /// @param lastEpoch the leader epoch of its last record
-    public boolean isSuperseded(int lastEpoch) {
-        return lastEpoch < uncleanEpoch;
-    }
-
     /// With more unverified replicas.
     public Verification withUnverified(Collection<Integer> more) {
         var all = Stream.concat(unverified.stream(), more.stream()).distinct().sorted();

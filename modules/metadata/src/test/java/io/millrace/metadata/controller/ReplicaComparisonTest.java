@@ -127,6 +127,10 @@ class ReplicaComparisonTest {
         restart(1, 3);
         compare(Map.of(1, longer, 2, OLD, 3, COMPLETE), false);
         assertEquals(1, state().leader(), "the records of node 3 were given up");
+
+        restart(1);
+        compare(Map.of(1, longer, 2, OLD, 3, new LogPosition(0, 600, 31_000_000, 600, true)), false);
+        assertEquals(1, state().leader(), "so were those of a replaced quorum that has skipped epochs");
     }
 
     @Test
