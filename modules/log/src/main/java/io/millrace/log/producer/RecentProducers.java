@@ -1,6 +1,7 @@
 package io.millrace.log.producer;
 
 import io.millrace.logdir.ProducerBudget;
+import io.millrace.model.record.OneTimeProducers;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -21,6 +22,9 @@ final class RecentProducers {
     /// The producers without an open transaction, the least recently seen first.
     private SequencedMap<Long, ProducerState> evictable = new LinkedHashMap<>();
 
+    /// The same for [OneTimeProducers], which may repeat their batch until they expire.
+    private SequencedMap<Long, ProducerState> oneTime = new LinkedHashMap<>();
+
     private final Map<Long, ProducerState> inTransaction = new TreeMap<>();
     private @Nullable ProducerState newest;
     private int peakSize;
@@ -34,7 +38,7 @@ final class RecentProducers {
     @Nullable
     ProducerState find(long producerId) {
         if (newest != null && newest.producerId == producerId) return newest;
-        var state = evictable.get(producerId);
+        var state = queueOf(producerId).get(producerId);
         return state != null ? state : inTransaction.get(producerId);
     }
 
@@ -44,12 +48,12 @@ final class RecentProducers {
     void put(ProducerState state, int oldBytes) {
         Long id = state.producerId;
         if (state.txnFirstOffset() == ProducerState.NONE) {
-            if (evictable.putLast(id, state) == null) inTransaction.remove(id);
+            if (queueOf(id).putLast(id, state) == null) inTransaction.remove(id);
         } else if (inTransaction.put(id, state) == null) {
-            evictable.remove(id);
+            queueOf(id).remove(id);
         }
         newest = state;
-        peakSize = Math.max(peakSize, evictable.size());
+        peakSize = Math.max(peakSize, evictable.size() + oneTime.size());
         resize(state.heapBytes() - oldBytes);
     }
 
@@ -60,25 +64,39 @@ final class RecentProducers {
 
     /// Forgets the least recently seen producers, as long as they have expired or the budget demands it.
     void evict(long expiryNs, long nowNs) {
-        for (var states = evictable.values().iterator(); states.hasNext(); ) {
+        evict(oneTime, OneTimeProducers.EXPIRATION.toNanos(), expiryNs, nowNs);
+        evict(evictable, 0, expiryNs, nowNs);
+        int size = evictable.size() + oneTime.size();
+        if (size < peakSize / SHRINK_FACTOR) {
+            evictable = new LinkedHashMap<>(evictable);
+            oneTime = new LinkedHashMap<>(oneTime);
+            peakSize = size;
+        }
+    }
+
+    /// @param activeNs for so long after its last batch, a producer does not count as idle
+    private void evict(Map<Long, ProducerState> queue, long activeNs, long expiryNs, long nowNs) {
+        for (var states = queue.values().iterator(); states.hasNext(); ) {
             var oldest = states.next();
-            long idleNs = nowNs - oldest.lastSeenNs();
-            if (idleNs < expiryNs) {
+            long unseenNs = nowNs - oldest.lastSeenNs();
+            if (unseenNs < expiryNs) {
+                long idleNs = unseenNs < activeNs ? 0 : unseenNs;
                 if (!budget.mustEvict(heapBytes, idleNs)) break;
                 budget.onEvicted(idleNs);
             }
             states.remove();
             onRemoved(oldest);
         }
-        if (evictable.size() < peakSize / SHRINK_FACTOR) {
-            evictable = new LinkedHashMap<>(evictable);
-            peakSize = evictable.size();
-        }
     }
 
     /// Forgets the producers that match and have no open transaction.
     void forgetIf(Predicate<ProducerState> filter) {
-        for (var states = evictable.values().iterator(); states.hasNext(); ) {
+        forgetIf(oneTime, filter);
+        forgetIf(evictable, filter);
+    }
+
+    private void forgetIf(Map<Long, ProducerState> queue, Predicate<ProducerState> filter) {
+        for (var states = queue.values().iterator(); states.hasNext(); ) {
             var state = states.next();
             if (!filter.test(state)) continue;
             states.remove();
@@ -88,10 +106,11 @@ final class RecentProducers {
 
     /// In the order in which they can be dispensed with.
     Stream<ProducerState> stream() {
-        return Stream.concat(evictable.values().stream(), inTransaction.values().stream());
+        return Stream.of(oneTime, evictable, inTransaction).flatMap(states -> states.values().stream());
     }
 
     void clear() {
+        oneTime.clear();
         evictable.clear();
         inTransaction.clear();
         newest = null;
@@ -101,6 +120,10 @@ final class RecentProducers {
     void releaseBudget() {
         resize(-heapBytes);
         isReleased = true;
+    }
+
+    private SequencedMap<Long, ProducerState> queueOf(long producerId) {
+        return OneTimeProducers.isOneTime(producerId) ? oneTime : evictable;
     }
 
     private void onRemoved(ProducerState state) {

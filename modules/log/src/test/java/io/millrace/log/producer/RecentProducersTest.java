@@ -9,6 +9,7 @@ import io.millrace.disk.TestClock;
 import io.millrace.log.LogFixture;
 import io.millrace.logdir.ProducerBudget;
 import io.millrace.model.metrics.Metrics;
+import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -62,6 +63,20 @@ class RecentProducersTest {
         assertNotNull(producers.find(0));
         assertTrue(producers.isInTransaction(1, (short) 0));
         assertNull(producers.find(2));
+    }
+
+    @Test
+    void anIdempotencyKeyIsNotIdleWhileItsRequestMayBeRepeated() {
+        long key = OneTimeProducers.id(7);
+        append(producers, key, 0);
+        flood(0);
+        clock.advance(MIN_IDLE.toMillis());
+        assertTrue(flood(10_000) > CAPACITY - 5);
+        assertNotNull(producers.find(key));
+
+        clock.advance(OneTimeProducers.EXPIRATION.toMillis());
+        flood(20_000);
+        assertNull(producers.find(key));
     }
 
     @Test
