@@ -23,6 +23,7 @@ class RequestFieldsTest {
             POST | /subjects/a/versions       | {'schema':'','compatibility':'NONE','name':'a'}
             POST | /subjects/a/versions       | {'metadata':{'owner':'shop'}}
             POST | /subjects/a/versions       | {'ruleSet':{'domainRules':[{'name':'r','owner':'shop'}]}}
+            POST | /subjects/a/versions       | {'ruleSet':{'domainRules':[{'type':'CEL','expr':'true'}]}}
             POST | /subjects/b/versions       | {'schema':'[]','references':[{'name':'a','subject':'a','version':1,'id':1}]}
             GET  | /subjects?prefix=a         | ``
             GET  | /subjects?limit=9999999999 | ``

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Encodes the JSON that [AvroDecoder] writes, and Avro's own JSON. Missing fields get their default values.
 ///
-/// A value in a union gets the first type that holds it without loss. If several records or enums do, it must
-/// name one, as in Avro's own JSON: `{"shop.Order": {...}}`.
+/// A value in a union gets the first type that holds it without loss. It can name another,
+/// as in Avro's own JSON: `{"shop.Order": {...}}`.
 final class AvroEncoder {
 
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
@@ -110,11 +110,7 @@ final class AvroEncoder {
                 if (named != null) return convert(type, named);
             }
         }
-        if (best.size() > 1) {
-            var names = best.stream().map(Schema::getFullName).toList();
-            throw path.malformed("can be %s: name the type, as in {\"%s\": ...}"
-                    .formatted(String.join(" or ", names), names.getLast()));
-        }
+        if (!best.isEmpty()) return convert(best.getFirst(), value);
         for (var type : types) if (fits(type, value)) return convert(type, value); // names what is wrong in it
         // With one type, the message can name the field in it that is wrong.
         var others = types.stream()

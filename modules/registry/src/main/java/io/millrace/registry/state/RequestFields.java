@@ -52,8 +52,9 @@ final class RequestFields {
             for (var rule : ruleSet.objects(list)) {
                 checkRule(rule);
                 // Rules are merged by name, so one of two with the same name would be lost.
-                String name = RecordCodec.required(rule, "name");
-                if (!names.add(name)) throw new IllegalArgumentException("two rules have the name '" + name + "'");
+                String name = rule.string("name");
+                if (name != null && !names.add(name))
+                    throw new IllegalArgumentException("two rules have the name '" + name + "'");
             }
         }
     }

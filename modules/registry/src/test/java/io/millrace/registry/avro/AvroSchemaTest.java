@@ -252,11 +252,19 @@ class AvroSchemaTest {
     ["null",{"type":"bytes","logicalType":"decimal","precision":20,"scale":2}] | "9.90" | without quotes
     ["null",{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}] | "9 EUR" | without quotes
     "float" | 1e60 | float
-    [{"type":"enum","name":"A","symbols":["X"]},{"type":"enum","name":"B","symbols":["X"]}] | "X" | A or B
     """)
     void whatWouldChangeItsMeaningIsRefused(String schema, String json, String reason) {
         var mismatch = assertInstanceOf(Mismatch.class, parse(schema).encode(JsonValues.parse(json)));
         assertTrue(mismatch.message().contains(reason), mismatch.message());
+    }
+
+    @Test
+    void aSymbolOfSeveralEnumsMeansTheFirstUnlessItNamesAnother() {
+        var union = """
+    [{"type":"enum","name":"A","symbols":["X"]},{"type":"enum","name":"B","symbols":["X","Y"]}]""";
+        assertEquals("0000", HexFormat.of().formatHex(encode(union, "\"X\"")));
+        for (var value : List.of("\"X\"", "{\"B\":\"X\"}", "\"Y\""))
+            assertEquals(value, json(parse(union).decode(encode(union, value))));
     }
 
     @Test
@@ -279,7 +287,9 @@ class AvroSchemaTest {
         var union = """
     [{"type":"record","name":"A","fields":[{"name":"a","type":"int"}]},
      {"type":"record","name":"B","fields":[{"name":"a","type":["int","string"]}]}]""";
-        assertInstanceOf(Mismatch.class, parse(union).encode(JsonValues.parse("{\"a\":1}")));
+        assertEquals("0002", HexFormat.of().formatHex(encode(union, "{\"a\":1}")));
+        for (var value : List.of("{\"a\":1}", "{\"B\":{\"a\":1}}", "{\"a\":\"\"}"))
+            assertEquals(value, json(parse(union).decode(encode(union, value))));
         assertEquals("020002", HexFormat.of().formatHex(encode(union, "{\"B\":{\"a\":1}}")));
         assertEquals("020200", HexFormat.of().formatHex(encode(union, "{\"a\":\"\"}")));
     }
