@@ -50,7 +50,6 @@ import io.millrace.node.restore.RestoreOptions;
 import io.millrace.node.startup.AccessControlCheck;
 import io.millrace.node.startup.Administrator;
 import io.millrace.node.startup.CloseableStack;
-import io.millrace.node.startup.ClusterKeyFile;
 import io.millrace.node.startup.CodecLibraries;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.DeferredFrameHandler;
@@ -62,7 +61,6 @@ import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.StartupProgress;
 import io.millrace.node.tls.OwnCertificate;
 import io.millrace.node.tls.TlsListeners;
-import io.millrace.quorum.PeerAddressFile;
 import io.millrace.quorum.ratis.RatisStorage;
 import io.millrace.replica.BatchCodecs;
 import io.millrace.replica.RecordScannerPool;
@@ -188,7 +186,7 @@ final class NodeServer implements AutoCloseable {
         ClientState.METRIC_SERIES.exportUsage(metrics, metrics::fullestFamilyPercent);
         var progress = new StartupProgress();
         var monitoring = resources.push(MonitoringServerStartup.open(initialConfig, metrics, progress));
-        repairFiles(initialConfig.dataDir(), joinOptions);
+        ClusterFiles.repair(initialConfig.dataDir(), joinOptions);
         var restore = resources.push(Restore.prepare(
                 initialConfig.dataDir(),
                 ConfigValues.of(initialConfig.layers().startup()),
@@ -395,16 +393,6 @@ final class NodeServer implements AutoCloseable {
     /// What to print when the node is ready.
     StartupBanner banner() {
         return banner;
-    }
-
-    private static void repairFiles(Path dataDir, JoinOptions joinOptions) throws StartupException {
-        try {
-            ClusterKeyFile.repair(dataDir, joinOptions.key().isPresent());
-            PeerAddressFile.repair(dataDir.resolve(DataDirSetup.ADDRESS_FILE));
-            Generation.repair(dataDir);
-        } catch (IOException e) {
-            throw DataDirSetup.startupException(dataDir, e);
-        }
     }
 
     private static LogDirectories openLogDirectories(
