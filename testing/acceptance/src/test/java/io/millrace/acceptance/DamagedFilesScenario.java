@@ -54,6 +54,7 @@ class DamagedFilesScenario {
     private Map<Path, byte[]> earlier = Map.of();
 
     @Test
+    @Tag("nightly")
     void readersSeeNoDifferenceWhenTheDamagedNodeLeads() throws IOException {
         try (var first = BrokerProcess.start(settings());
                 var _ = first.join();
