@@ -51,11 +51,10 @@ public final class ChecksummedCheckpointFile {
     }
 
     /// Writes the backup of a file again unless it has these entries. A full disk leaves it as it is.
-    public static void repairBackup(Disk disk, Path path, List<String[]> entries) throws IOException {
-        if (entries.isEmpty()) return;
+    public static void repairBackup(Disk disk, Path path, int fieldCount, List<String[]> entries) throws IOException {
         var backup = AtomicTextFile.backupOf(path);
-        var stored = readIfIntact(disk, backup, entries.getFirst().length).orElse(List.of());
-        if (Arrays.deepEquals(stored.toArray(), entries.toArray())) return;
+        var stored = readIfIntact(disk, backup, fieldCount);
+        if (stored.isPresent() && Arrays.deepEquals(stored.get().toArray(), entries.toArray())) return;
         try {
             replace(
                     disk,

@@ -130,7 +130,7 @@ final class DirectoryAssignments {
         if (entries.isEmpty())
             throw new IOException(read.file + " is corrupt, and has no intact backup: restore it from a copy");
         for (var fields : entries.get()) read.add(fields);
-        ChecksummedCheckpointFile.repairBackup(disk, read.file, entries.get());
+        ChecksummedCheckpointFile.repairBackup(disk, read.file, FIELDS, entries.get());
         return read;
     }
 

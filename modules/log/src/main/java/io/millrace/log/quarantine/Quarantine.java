@@ -46,7 +46,7 @@ public final class Quarantine {
                     files.contains(FILE) ? CheckpointFile.read(partitionDir.disk(), path, 2) : List.of();
             var ranges = parse(path, entries);
             if (ranges.containsAll(backedUp)) {
-                ChecksummedCheckpointFile.repairBackup(partitionDir.disk(), path, entries);
+                if (files.contains(FILE)) ChecksummedCheckpointFile.repairBackup(partitionDir.disk(), path, 2, entries);
                 return new Quarantine(partitionDir, ranges);
             }
         } catch (IOException e) {

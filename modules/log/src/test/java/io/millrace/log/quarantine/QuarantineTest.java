@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.disk.CheckpointFile;
 import io.millrace.log.Log;
 import io.millrace.log.LogFixture;
 import io.millrace.logdir.LogFileNames;
@@ -173,5 +174,16 @@ class QuarantineTest {
         rig.close();
         rig.disk.delete(file);
         assertEquals(List.of(new OffsetRange(6, 8)), rig.open().quarantinedRanges());
+    }
+
+    @Test
+    void theBackupOfAnEmptyQuarantineIsRepairedToo() throws IOException {
+        var file = rig.open().dir().resolve(Quarantine.FILE);
+        rig.close();
+        CheckpointFile.write(rig.disk, file, List.of());
+        rig.open();
+        rig.close();
+        rig.disk.replaceContent(file, new byte[0]);
+        assertFalse(rig.open().hasQuarantinedRecords());
     }
 }
