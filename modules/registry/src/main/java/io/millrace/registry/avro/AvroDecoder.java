@@ -13,14 +13,11 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 
 /// Decodes Avro's binary encoding to JSON that people can read: the value of a union stands for itself, and a
 /// `decimal` is a number. Other bytes become a string with one character per byte, as in Avro's own JSON.
-///
-/// A value names its type if [AvroEncoder] would take it for an earlier record or enum of its union.
 final class AvroDecoder {
 
     private AvroDecoder() {}
@@ -70,12 +67,9 @@ final class AvroDecoder {
     private static JsonValue readUnion(Schema schema, PayloadReader reader) {
         var branches = schema.getTypes();
         reader.enter("");
-        int index = readIndex(branches.size(), "types", reader);
-        var value = decode(branches.get(index), reader);
+        var value = decode(branches.get(readIndex(branches.size(), "types", reader)), reader);
         reader.leave();
-        return UnionBranches.needsName(schema, index, value)
-                ? new JsonObject(Map.of(branches.get(index).getFullName(), value))
-                : value;
+        return value;
     }
 
     private static int readIndex(int size, String what, PayloadReader reader) {

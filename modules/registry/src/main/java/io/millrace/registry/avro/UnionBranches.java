@@ -57,14 +57,6 @@ final class UnionBranches {
         return List.of(types.getFirst());
     }
 
-    /// Whether a value of the type at `index` is ambiguous, and would be taken for an earlier type.
-    static boolean needsName(Schema union, int index, JsonValue value) {
-        var earlier = union.getTypes().subList(0, index);
-        if (earlier.stream().noneMatch(type -> AvroEncoder.fits(type, value))) return false;
-        var types = best(union, value);
-        return types.size() > 1 && earlier.contains(types.getFirst());
-    }
-
     private static Fit bestFit(Schema union, JsonValue value, Place place) {
         var best = Fit.NONE;
         for (var type : union.getTypes()) best = Collections.max(List.of(best, fit(type, value, place)));

@@ -263,8 +263,8 @@ class AvroSchemaTest {
         var union = """
     [{"type":"enum","name":"A","symbols":["X"]},{"type":"enum","name":"B","symbols":["X","Y"]}]""";
         assertEquals("0000", HexFormat.of().formatHex(encode(union, "\"X\"")));
-        for (var value : List.of("\"X\"", "{\"B\":\"X\"}", "\"Y\""))
-            assertEquals(value, json(parse(union).decode(encode(union, value))));
+        assertEquals("0200", HexFormat.of().formatHex(encode(union, "{\"B\":\"X\"}")));
+        assertEquals("0202", HexFormat.of().formatHex(encode(union, "\"Y\"")));
     }
 
     @Test
@@ -288,8 +288,7 @@ class AvroSchemaTest {
     [{"type":"record","name":"A","fields":[{"name":"a","type":"int"}]},
      {"type":"record","name":"B","fields":[{"name":"a","type":["int","string"]}]}]""";
         assertEquals("0002", HexFormat.of().formatHex(encode(union, "{\"a\":1}")));
-        for (var value : List.of("{\"a\":1}", "{\"B\":{\"a\":1}}", "{\"a\":\"\"}"))
-            assertEquals(value, json(parse(union).decode(encode(union, value))));
+        assertEquals("{\"a\":1}", json(parse(union).decode(encode(union, "{\"B\":{\"a\":1}}"))));
         assertEquals("020002", HexFormat.of().formatHex(encode(union, "{\"B\":{\"a\":1}}")));
         assertEquals("020200", HexFormat.of().formatHex(encode(union, "{\"a\":\"\"}")));
     }
