@@ -19,7 +19,7 @@ final class NodeProcess {
     /// Paths are relative, since these options cannot have blanks.
     private static final String JVM_OPTIONS = String.join(
             " ",
-            "-Djava.io.tmpdir=. -Xlog:aot*=error -XX:+UnlockDiagnosticVMOptions -XX:+IgnoreUnrecognizedVMOptions",
+            "-ea -Djava.io.tmpdir=. -Xlog:aot*=error -XX:+UnlockDiagnosticVMOptions -XX:+IgnoreUnrecognizedVMOptions",
             // tests are too short for the optimising compiler, and for compiling in advance
             "-XX:TieredStopAtLevel=1 -XX:-AOTReplayTraining",
             // fewer page faults and collections during the start
