@@ -12,7 +12,9 @@ import io.millrace.metadata.image.MetadataRecord.NodeRemoved;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +36,21 @@ class PeerAddressesTest {
         first.update(2, new HostPort("10.0.0.2", 9093));
         first.update(3, new HostPort("::1", 9093));
         first.update(2, new HostPort("10.0.0.9", 9093));
-        while (!Files.exists(file) || !Files.readString(file).contains("10.0.0.9")) LockSupport.parkNanos(1_000_000);
+        while (!hasBackupWith(file, "10.0.0.9")) LockSupport.parkNanos(1_000_000);
 
         var next = PeerAddressFile.open(file, 1);
         assertEquals(Optional.of(new HostPort("10.0.0.9", 9093)), next.addressOf(2));
         assertEquals(Optional.of(new HostPort("::1", 9093)), next.addressOf(3));
         assertEquals(List.of(2, 3), next.others());
+    }
+
+    /// The backup is written last, and deleted before each write.
+    private static boolean hasBackupWith(Path file, String host) throws IOException {
+        try {
+            return new String(new BackedUpFile(file).readBackup(), StandardCharsets.UTF_8).contains(host);
+        } catch (NoSuchFileException _) {
+            return false;
+        }
     }
 
     @Test
