@@ -63,6 +63,10 @@ final class PartitionSlot {
         hasFailed = false;
     }
 
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
     /// Whether a file thread is working on the log, and will return it.
     boolean isLogOnFileThread() {
         return isStarted && partition == null && !hasFailed;

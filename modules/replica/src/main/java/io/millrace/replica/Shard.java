@@ -180,10 +180,15 @@ public final class Shard {
     /// records are durable, since it may be elected because of them.
     public Map<PartitionId, LogPosition> leaderlessLogs() {
         var logs = new LinkedHashMap<PartitionId, LogPosition>();
-        for (var partition : partitions()) {
-            if (partition.state().hasLeader() || partition.isOffline()) continue;
-            if (partition.leadership().isInSyncOrEligible() || partition.durableEnd() >= partition.logEndOffset())
-                logs.put(partition.id(), partition.role().logPosition());
+        for (var topic : image.topics()) {
+            for (var slot : localPartitions.ofTopic(topic.id())) {
+                if (topic.partitions().get(slot.id.index()).hasLeader()) continue;
+                if (slot.hasFailed()) logs.put(slot.id, LogPosition.UNAVAILABLE);
+                var partition = slot.partition;
+                if (partition == null || partition.isOffline()) continue;
+                if (partition.leadership().isInSyncOrEligible() || partition.durableEnd() >= partition.logEndOffset())
+                    logs.put(slot.id, partition.role().logPosition());
+            }
         }
         return logs;
     }

@@ -7,6 +7,9 @@ package io.millrace.metadata.controller;
 /// @param isIntact      whether none of the records is known to be corrupt
 public record LogPosition(long startOffset, long endOffset, int lastEpoch, long highWatermark, boolean isIntact) {
 
+    /// Of a replica whose log cannot be opened, for example because its disk is gone.
+    public static final LogPosition UNAVAILABLE = new LogPosition(-1, -1, -1, -1, false);
+
     /// Whether this log makes a better leader. As in Raft, a log with a later last epoch, or a longer log with the
     /// same, has all committed records of the other log. A later start offset shows a deletion that the other log
     /// has missed.

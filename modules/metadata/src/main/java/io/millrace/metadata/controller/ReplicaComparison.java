@@ -51,7 +51,7 @@ public final class ReplicaComparison {
     ///
     /// @param hasWaited whether the absent replicas have had their time to start
     public Optional<ComparedLogs> decide(boolean allowsUnclean, boolean hasWaited) {
-        boolean isFinal = hasWaited || absent().isEmpty();
+        boolean isFinal = hasWaited || absent().stream().allMatch(this::isLost);
         var eligible = present(state.eligibleLeaders()::contains);
         if (!eligible.isEmpty()) return decideCleanly(eligible, isFinal);
         var all = present(_ -> true);
@@ -98,20 +98,27 @@ public final class ReplicaComparison {
                 .orElseThrow();
     }
 
+    private boolean hasLog(int node) {
+        return !logs.getOrDefault(node, LogPosition.UNAVAILABLE).equals(LogPosition.UNAVAILABLE);
+    }
+
+    /// Waiting for such a replica is useless: it begins anew only when the partition has a leader.
+    private boolean isLost(int node) {
+        return LogPosition.UNAVAILABLE.equals(logs.get(node))
+                && !state.eligibleLeaders().contains(node);
+    }
+
     private LogPosition log(int node) {
         return Objects.requireNonNull(logs.get(node));
     }
 
     private List<Integer> present(Predicate<Integer> condition) {
-        return state.replicas().stream()
-                .filter(logs::containsKey)
-                .filter(condition)
-                .toList();
+        return state.replicas().stream().filter(this::hasLog).filter(condition).toList();
     }
 
-    /// The replicas without a report.
+    /// The replicas without a log to compare.
     public List<Integer> absent() {
-        return state.replicas().stream().filter(node -> !logs.containsKey(node)).toList();
+        return state.replicas().stream().filter(node -> !hasLog(node)).toList();
     }
 
     private Optional<ComparedLogs> result(int leader, boolean isUnclean, List<Integer> stale) {

@@ -82,6 +82,17 @@ class ReplicaComparisonTest {
     }
 
     @Test
+    void nobodyWaitsForAReplicaWhoseDiskIsGone() {
+        restart(1, 2, 3);
+        var logs = Map.of(1, OLD, 2, LogPosition.UNAVAILABLE, 3, COMPLETE);
+        compare(logs, false);
+        assertFalse(state().hasLeader(), "the log of an eligible leader may open soon");
+        execute(new ReplicaCommand.ReportLostReplicas(2, cluster.incarnation(2), List.of(ORDERS)));
+        compare(logs, false);
+        assertEquals(3, state().leader());
+    }
+
+    @Test
     void aLogThatLacksCommittedRecordsNeverLeads() {
         restart(1, 3);
         for (int round = 0; round < 2; round++) compare(Map.of(1, COMPLETE, 3, OLD), true);
