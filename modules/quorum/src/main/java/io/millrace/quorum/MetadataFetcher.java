@@ -131,14 +131,22 @@ final class MetadataFetcher {
                     if (isChecked || response.leader() != node)
                         quorum.publish(base.after(MetadataRecordCodec.decode(response.bytes()), response.index()));
                 }
-                case IMAGE ->
-                    onImage(ImageSnapshot.decode(bytes(response.bytes())).image(), response.leader() == node);
+                case IMAGE -> {
+                    var image = ImageSnapshot.decode(bytes(response.bytes())).image();
+                    if (response.leader() == node && predatesVoters(image)) {
+                        controllerLocator.invalidate(node);
+                        fetchLater();
+                        return;
+                    }
+                    onImage(image, response.leader() == node);
+                }
             }
-            if (response.leader() == node && (isChecked || response.kind() == QuorumMessages.UpdateKind.IMAGE))
-                lastControllerResponseNs = quorum.clock().monotonicNs();
             needsFullImage = false;
             lastFetchSucceeded = true;
-            if (response.leader() == node) controllerImageListener.accept(quorum.image());
+            if (response.leader() == node && (isChecked || response.kind() == QuorumMessages.UpdateKind.IMAGE)) {
+                lastControllerResponseNs = quorum.clock().monotonicNs();
+                controllerImageListener.accept(quorum.image());
+            }
         } catch (UnreadableRecordException | IllegalArgumentException e) {
             needsFullImage = true;
             LOG.error(
@@ -151,6 +159,13 @@ final class MetadataFetcher {
         }
         if (quorum.image().index() == base.index() && response.leader() != node) fetchLater();
         else fetch();
+    }
+
+    /// Whether an image is from before the voters of this node's log joined. The first node of a cluster elects itself
+    /// if its disk is restored to that time, and is no controller for the others.
+    private boolean predatesVoters(ClusterImage image) {
+        return quorum.peers().votersOfOwnLog().stream()
+                .anyMatch(voter -> voter >= image.properties().nextNodeId());
     }
 
     private void onImage(ClusterImage image, boolean isOfController) {

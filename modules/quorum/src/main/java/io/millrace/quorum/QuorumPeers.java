@@ -82,6 +82,9 @@ public final class QuorumPeers {
     /// Null unless this node is the controller.
     private @Nullable LeaderlessPartitions leaderless;
 
+    /// Read by the thread that starts the node.
+    private volatile boolean hasFoundController;
+
     QuorumPeers(Quorum quorum, QuorumContext context, Loop quorumLoop, Clock clock, MetadataCache metadataCache) {
         this.quorum = quorum;
         this.context = context;
@@ -129,6 +132,7 @@ public final class QuorumPeers {
 
     /// The controller itself has sent this image. Other nodes, and this node's own Raft log, may be outdated.
     private void onControllerImage(ClusterImage image) {
+        hasFoundController = true;
         updateMembers(image);
         localVoter.onControllerImage(image);
     }
@@ -156,6 +160,7 @@ public final class QuorumPeers {
     /// This node has become the controller.
     void onBecameController(MetadataLog log, LocalController controller) {
         onControllerRoleLost();
+        hasFoundController = true;
         controllerLocator.onLeaderElected(context.nodeId());
         var reconfiguration =
                 new VoterReconfiguration(context.nodeId(), quorumLoop, log, controller, metadataCache, peerChannels);
@@ -398,6 +403,12 @@ public final class QuorumPeers {
                 .map(result -> result instanceof RpcResult.Response(var _, var body)
                         ? QuorumView.decode(body)
                         : QuorumView.NONE);
+    }
+
+    /// Whether this node may register. One of several voters first has to find a controller that knows them all: a
+    /// node with an older disk may take itself for the only voter. Thread-safe.
+    public boolean mayRegister() {
+        return hasFoundController || votersOfOwnLog().size() < 2;
     }
 
     /// Starts sending heartbeats to the controller. Thread-safe.

@@ -182,6 +182,7 @@ final class QuorumRequestHandler {
     /// The metadata since the caller's index; null when there is none. A node without a Raft log sends its whole
     /// image, because its caller is still looking for the controller.
     private QuorumMessages.@Nullable FetchMetadataResponse updateSince(QuorumMessages.FetchMetadataRequest request) {
+        if (quorum.diverged().isDone()) return null;
         var recent = quorum.recentEntries();
         if (request.afterIndex() >= (recent == null ? quorum.image().index() : recent.end())) return null;
         if (recent == null) return fullImage();

@@ -241,6 +241,26 @@ class ClusterTest {
         assertEquals(new ControllerResponse.Done(), controller.submit(new UnregisterNode(stopped.id)));
     }
 
+    /// Node 1 returns with its log from before node 3 joined, when it was the only voter.
+    @Test
+    void aVoterDoesNotFollowAControllerFromBeforeTheClusterGrew() throws Exception {
+        begin(3);
+        await(() -> nodes.get(1).quorum.peers().votersOfOwnLog().size() == 3);
+        closeAll();
+        nodes.clear();
+        var restored = new QuorumNode(1, dir.resolve("earlier 1"), key, null).register();
+        nodes.add(restored);
+        new QuorumNode(2, dir.resolve("earlier 2"), key, restored).register().close();
+
+        var second = new QuorumNode(2, dir.resolve("2"), key, restored);
+        nodes.add(second);
+        nodes.add(new QuorumNode(3, dir.resolve("3"), key, restored));
+
+        await(() -> restored.quorum.diverged().isDone());
+        assertFalse(second.quorum.peers().mayRegister());
+        assertFalse(second.quorum.diverged().isDone());
+    }
+
     private void begin(int count) throws Exception {
         for (int id = nodes.size() + 1; id <= count; id++) {
             var seed = nodes.isEmpty() ? null : nodes.getFirst();

@@ -50,6 +50,9 @@ public final class NodeRegistration {
 
     private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final String WAITING = "waiting for the metadata quorum: a majority of its voters must be running";
+    private static final int RETRIES_PER_MESSAGE = 100;
+
     private final Quorum quorum;
     private final Loop loop;
     private final int nodeId;
@@ -80,6 +83,7 @@ public final class NodeRegistration {
             BooleanSupplier isReplaced)
             throws StartupException, InterruptedException {
         var registration = new NodeRegistration(quorum, loop, node, isReplaced);
+        registration.awaitController();
         while (true) {
             var image = quorum.image();
             var command = (hasRack ? node : node.keepingRackIn(image)).replacingNodeIn(image);
@@ -96,10 +100,17 @@ public final class NodeRegistration {
             if (code != Errors.NOT_CONTROLLER && code != Errors.REQUEST_TIMED_OUT)
                 throw StartupException.of(
                         "the controller rejects the registration of this node: %s (%s)".formatted(message, code));
-            LOG.info("waiting for the metadata quorum: a majority of its voters must be running");
+            LOG.info(WAITING);
         }
         quorum.peers().startHeartbeats(node.incarnation(), logDir);
         return registration;
+    }
+
+    private void awaitController() throws InterruptedException {
+        for (int retries = 1; !quorum.peers().mayRegister() && !isReplaced.getAsBoolean(); retries++) {
+            if (retries % RETRIES_PER_MESSAGE == 0) LOG.info(WAITING);
+            Thread.sleep(RETRY_DELAY);
+        }
     }
 
     /// Reports replicas whose records are gone. Returns when this node is neither in their ISR nor an eligible
