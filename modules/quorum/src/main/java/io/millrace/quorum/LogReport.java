@@ -27,6 +27,7 @@ public record LogReport(Map<PartitionId, LogPosition> logs, boolean isOpening) {
             out.number(log.lastEpoch());
             out.number(log.highWatermark());
             out.flag(log.isIntact());
+            out.number(log.readableEnd());
         });
         out.flag(isOpening);
         return ByteBuffer.wrap(out.toBytes());
@@ -38,7 +39,13 @@ public record LogReport(Map<PartitionId, LogPosition> logs, boolean isOpening) {
         for (int remaining = in.count(); remaining > 0; remaining--)
             logs.put(
                     ValueCodecs.partitionId(in),
-                    new LogPosition(in.longNumber(), in.longNumber(), in.number(), in.longNumber(), in.flag()));
+                    new LogPosition(
+                            in.longNumber(),
+                            in.longNumber(),
+                            in.number(),
+                            in.longNumber(),
+                            in.flag(),
+                            in.longNumber()));
         return new LogReport(logs, in.flag());
     }
 }

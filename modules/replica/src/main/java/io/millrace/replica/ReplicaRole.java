@@ -51,12 +51,16 @@ final class ReplicaRole {
     }
 
     LogPosition logPosition() {
+        long readableEnd = log.endOffset();
+        for (var range : log.quarantinedRanges().reversed())
+            if (range.end() >= readableEnd) readableEnd = range.first();
         return new LogPosition(
                 log.startOffset(),
                 log.endOffset(),
                 lastEpoch(),
                 partition.highWatermark(),
-                !partition.hasCorruptRecords());
+                !partition.hasCorruptRecords(),
+                readableEnd);
     }
 
     /// The leader epoch of the last record in the log, -1 when it is empty.

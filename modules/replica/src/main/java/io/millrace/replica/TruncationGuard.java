@@ -64,7 +64,8 @@ final class TruncationGuard {
         }
         boolean mayBeCommitted = isCommitted || hasMissedComparison(partition);
         if (mayBeCommitted && leaderHighWatermark <= end && awaitsComparison(partition)) return false;
-        if (isCommitted && conflicts.add(partition)) reportConflict(partition, end);
+        boolean isLostHere = partition.role().logPosition().readableEnd() <= end;
+        if (isCommitted && !isLostHere && conflicts.add(partition)) reportConflict(partition, end);
         return !isCommitted;
     }
 

@@ -5,7 +5,14 @@ package io.millrace.metadata.controller;
 /// @param lastEpoch     the leader epoch of the last record; -1 if there is none
 /// @param highWatermark what the replica knows to be committed; more may be
 /// @param isIntact      whether none of the records is known to be corrupt
-public record LogPosition(long startOffset, long endOffset, int lastEpoch, long highWatermark, boolean isIntact) {
+/// @param readableEnd   before `endOffset` if the last records are corrupt or missing
+public record LogPosition(
+        long startOffset, long endOffset, int lastEpoch, long highWatermark, boolean isIntact, long readableEnd) {
+
+    /// Of a log whose last record can be read.
+    public LogPosition(long startOffset, long endOffset, int lastEpoch, long highWatermark, boolean isIntact) {
+        this(startOffset, endOffset, lastEpoch, highWatermark, isIntact, endOffset);
+    }
 
     /// Of a replica whose log cannot be opened, for example because its disk is gone.
     public static final LogPosition UNAVAILABLE = new LogPosition(-1, -1, -1, -1, false);
@@ -15,8 +22,15 @@ public record LogPosition(long startOffset, long endOffset, int lastEpoch, long 
     /// has missed.
     boolean isAheadOf(LogPosition other) {
         if (lastEpoch >= 0 && other.lastEpoch >= 0 && lastEpoch != other.lastEpoch) return lastEpoch > other.lastEpoch;
+        if (hasMoreReadableThan(other)) return true;
+        if (other.hasMoreReadableThan(this)) return false;
         if (endOffset != other.endOffset) return endOffset > other.endOffset;
         if (isIntact != other.isIntact) return isIntact;
         return startOffset > other.startOffset;
+    }
+
+    /// A log keeps its end offset when it loses its last records, so a shorter log may have more of them.
+    private boolean hasMoreReadableThan(LogPosition other) {
+        return isIntact && endOffset > other.readableEnd;
     }
 }

@@ -76,7 +76,10 @@ public final class ReplicaComparison {
         // after skipped epochs, the eligible leaders may not be the latest that there were
         boolean mayHaveSkipped = state.leaderEpoch() - bestEligible.lastEpoch() >= SkippedEpochs.MIN_EPOCH_GAP;
         var missed = isProven && !mayHaveSkipped ? List.<Integer>of() : absent();
-        return Optional.of(new ComparedLogs(id, state.partitionEpoch(), best(contenders), false, stale, missed));
+        // an absent replica may still restore the end of a corrupt log, so its offsets must not be used again
+        boolean keepsOffsets = isEligibleAbsent && log(best(contenders)).endOffset() < committed;
+        int leader = best(keepsOffsets ? eligible : contenders);
+        return Optional.of(new ComparedLogs(id, state.partitionEpoch(), leader, false, stale, missed));
     }
 
     /// Whether a replica that is not eligible may lead instead of the best eligible leader. Its further records

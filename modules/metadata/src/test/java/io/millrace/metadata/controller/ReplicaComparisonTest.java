@@ -108,6 +108,27 @@ class ReplicaComparisonTest {
     }
 
     @Test
+    void aShorterLogLeadsIfItHasRecordsThatTheOnlyEligibleLogHasLost() {
+        cluster.set(ConfigResource.topic("orders"), "min.insync.replicas", "1");
+        cluster.activate(3);
+        cluster.fence(3);
+        restart(1, 3);
+        compare(Map.of(1, OLD, 3, new LogPosition(0, 601, 0, 601, false, 300)), true);
+        assertEquals(3, state().leader(), "node 1 has none of them");
+
+        restart(2, 3);
+        compare(Map.of(1, OLD, 2, COMPLETE, 3, new LogPosition(0, 601, -1, 601, false, 0)), false);
+        assertEquals(2, state().leader());
+    }
+
+    @Test
+    void lostOffsetsAreKeptForAnAbsentEligibleReplica() {
+        restart(1, 3);
+        compare(Map.of(1, new LogPosition(0, 400, 1, 400, true), 3, new LogPosition(0, 600, 0, 600, false, 300)), true);
+        assertEquals(3, state().leader());
+    }
+
+    @Test
     void aReplicaThatReturnsLateReplacesTheLeader() {
         restart(1, 3);
         compare(Map.of(1, OLD, 3, OLD), true);
