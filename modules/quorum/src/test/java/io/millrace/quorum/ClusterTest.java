@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
 import io.millrace.metadata.controller.ConfigCommand.AlterConfigs;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdit;
 import io.millrace.metadata.controller.ConfigCommand.ConfigEdits;
@@ -259,6 +260,44 @@ class ClusterTest {
         await(() -> restored.quorum.diverged().isDone());
         assertFalse(second.quorum.peers().mayRegister());
         assertFalse(second.quorum.diverged().isDone());
+    }
+
+    @Test
+    void theOnlyVoterSkipsProducerIdsIfItsLogIsRestoredFromACopy() throws Exception {
+        begin(1);
+        nodes.removeLast().close();
+        var log = dir.resolve("1/metadata");
+        var copy = dir.resolve("copy");
+        try (var files = Files.walk(log)) {
+            for (var file : files.toList()) Files.copy(file, copy.resolve(log.relativize(file)));
+        }
+        begin(1);
+        nodes.getFirst().submit(new AllocateProducerIds(1));
+        long used = nodes.getFirst().quorum.image().properties().nextProducerId();
+        nodes.removeLast().close();
+        Files.move(log, dir.resolve("lost"));
+        Files.move(copy, log);
+
+        begin(1);
+
+        assertTrue(nodes.getFirst().quorum.image().properties().nextProducerId() > used);
+    }
+
+    @Test
+    void anEmptyFileOfVotersDoesNoHarmBeforeTheFirstSnapshot() throws Exception {
+        begin(1);
+        create(nodes.getFirst(), "before");
+        nodes.removeLast().close();
+        try (var files = Files.walk(dir)) {
+            for (var file : files.toList()) {
+                if (file.endsWith("raft-meta.conf")) Files.write(file, new byte[0]);
+                if (file.toString().matches(".*/(snapshot\\..*|raft-meta.conf.backup)")) Files.delete(file);
+            }
+        }
+
+        begin(1);
+
+        assertTrue(nodes.getFirst().quorum.image().topic("before").isPresent());
     }
 
     private void begin(int count) throws Exception {

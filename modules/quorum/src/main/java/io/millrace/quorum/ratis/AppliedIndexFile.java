@@ -23,6 +23,10 @@ record AppliedIndexFile(Path path) {
         return new AppliedIndexFile(groupDir.resolve("applied-index"));
     }
 
+    static AppliedIndexFile beside(Path metadataDir) {
+        return new AppliedIndexFile(metadataDir.resolveSibling("applied-metadata-index"));
+    }
+
     /// The index; -1 if the file is missing or corrupt.
     long read() throws IOException {
         if (!Files.exists(path)) return -1;

@@ -1,6 +1,7 @@
 package io.millrace.quorum.ratis;
 
 import io.millrace.quorum.BackedUpFile;
+import io.millrace.quorum.SkippedTerms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,9 +27,12 @@ final class RatisFileCheck {
     private final RatisGroupFiles files;
     private final BackedUpFile voters;
     private final AppliedIndexFile appliedIndex;
+    private final AppliedIndexFile outerIndex;
     private final RaftPeerId self;
 
-    RatisFileCheck(Path groupDir, RaftPeerId self) {
+    /// @param outerIndex outside the directory of the log, so it stays if that is restored from a copy
+    RatisFileCheck(Path groupDir, AppliedIndexFile outerIndex, RaftPeerId self) {
+        this.outerIndex = outerIndex;
         this.files = new RatisGroupFiles(groupDir);
         this.segmentDir = groupDir.resolve(RatisGroupFiles.SEGMENTS);
         this.voters = new BackedUpFile(files.votersFile());
@@ -42,12 +46,16 @@ final class RatisFileCheck {
     void run() throws IOException {
         if (!Files.isDirectory(segmentDir)) return;
         voters.repair(RatisFileCheck::isConfiguration);
+        var snapshot = lastInSnapshot();
+        // a power failure can leave the first version incomplete; until a snapshot is taken, the log has all voters
+        if (snapshot.getIndex() < 0 && !isConfiguration(files.voters())) Files.deleteIfExists(voters.path());
         if (Files.exists(voters.path()) && !isConfiguration(files.voters()))
             throw new IOException(voters.path() + " is corrupt: restore it from a copy, or from another voter");
         files.updateVoters(voters.readBackup());
-        var snapshot = lastInSnapshot();
-        if (!files.hasOtherVoters(self)) checkSegments(snapshot.getIndex());
-        repairTerm(Math.max(snapshot.getTerm(), lastTermInSegments()));
+        boolean isRestored = !files.hasOtherVoters(self) && checkSegments(snapshot.getIndex()) < outerIndex.read();
+        long lastTerm = Math.max(snapshot.getTerm(), lastTermInSegments());
+        if (isRestored && lastTerm > 0) skipTerms(lastTerm);
+        else repairTerm(lastTerm);
     }
 
     /// The index that an earlier process has applied; -1 if it is unknown.
@@ -58,6 +66,7 @@ final class RatisFileCheck {
     /// The entries up to `index` are committed, and on the disk.
     void onApplied(long index) {
         appliedIndex.write(index);
+        outerIndex.write(index);
     }
 
     /// Ratis has written a set of voters.
@@ -95,7 +104,8 @@ final class RatisFileCheck {
         return 0;
     }
 
-    private void checkSegments(long snapshotIndex) throws IOException {
+    /// Returns the index of the last entry.
+    private long checkSegments(long snapshotIndex) throws IOException {
         long last = snapshotIndex;
         for (var segment : files.segments()) {
             if (last >= 0 && segment.first() > last + 1)
@@ -109,6 +119,7 @@ final class RatisFileCheck {
                 .map(RatisSegment::path)
                 .findFirst();
         requireApplied(last, open.orElse(segmentDir.resolve("log_inprogress_" + (last + 1))));
+        return last;
     }
 
     private void requireApplied(long last, Path file) throws IOException {
@@ -129,17 +140,31 @@ final class RatisFileCheck {
     /// The term is never before that of the last entry. Whom this node voted for in that term is lost with the
     /// file, so it counts as having voted for itself.
     private void repairTerm(long lastTerm) throws IOException {
-        var file = segmentDir.resolve("raft-meta");
+        var file = termFile();
         var text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
         var stored = TERM.matcher(text);
         long term = stored.find() ? Long.parseLong(stored.group(1)) : -1;
         boolean isAscii = StandardCharsets.US_ASCII.newEncoder().canEncode(text);
         if (lastTerm == 0 || (term >= lastTerm && isAscii && VOTE.matcher(text).find())) return;
         LOG.warn("{} is missing, corrupt or out of date: it is restored from the log", file);
+        writeTerm(Math.max(term, lastTerm));
+    }
+
+    /// The partitions have leader epochs and producer ids that this log has forgotten. If a new producer got such an
+    /// id, its records would be dropped as duplicates.
+    private void skipTerms(long lastTerm) throws IOException {
+        LOG.warn(
+                "{} is older than the rest of the data directory: repeat the latest changes of topics, settings, users and ACLs",
+                segmentDir);
+        writeTerm(SkippedTerms.after(lastTerm, System.currentTimeMillis()));
+    }
+
+    private void writeTerm(long term) throws IOException {
         RatisSnapshotFile.writeAtomically(
-                file,
-                "term=%d\nvotedFor=%s\n"
-                        .formatted(Math.max(term, lastTerm), self)
-                        .getBytes(StandardCharsets.UTF_8));
+                termFile(), "term=%d\nvotedFor=%s\n".formatted(term, self).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Path termFile() {
+        return segmentDir.resolve("raft-meta");
     }
 }

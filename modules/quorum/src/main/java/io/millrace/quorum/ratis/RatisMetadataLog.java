@@ -170,7 +170,8 @@ public final class RatisMetadataLog implements MetadataLog {
         FileUtils.createDirectories(dir);
         restrictToOwner();
         refuseOtherGroups();
-        var fileCheck = new RatisFileCheck(dir.resolve(groupId.getUuid().toString()), peerId);
+        var fileCheck =
+                new RatisFileCheck(dir.resolve(groupId.getUuid().toString()), AppliedIndexFile.beside(dir), peerId);
         fileCheck.run();
         repairFiles();
         var newMachine = new RatisStateMachine(reader, groupId, peerId, fileCheck);

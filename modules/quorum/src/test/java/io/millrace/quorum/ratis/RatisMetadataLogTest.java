@@ -215,6 +215,7 @@ class RatisMetadataLogTest extends MetadataLogContract {
 
     private RatisStateMachine newMachine(RecordingReader reader) {
         var self = RaftPeerId.valueOf("node-1");
-        return new RatisStateMachine(reader, RaftGroupId.randomId(), self, new RatisFileCheck(dir, self));
+        return new RatisStateMachine(
+                reader, RaftGroupId.randomId(), self, new RatisFileCheck(dir, AppliedIndexFile.in(dir), self));
     }
 }
