@@ -263,6 +263,9 @@ final class FollowerState {
         if (fetched.logStartOffset() >= log.endOffset()) return restart(fetched);
         // in this response the high watermark field holds the leader's log end offset
         if (fetched.highWatermark() >= 0 && fetched.highWatermark() < log.endOffset()) {
+            boolean isRestLost = partition.role().logPosition().readableEnd() <= fetched.highWatermark();
+            var restoration = isRestLost ? partition.role().restoration() : null;
+            if (restoration != null) return restoration;
             return fetched.highWatermark() < log.startOffset()
                     ? ifAllowed(restart(fetched), fetched.highWatermark(), fetched)
                     : truncate(fetched.highWatermark(), fetched);
