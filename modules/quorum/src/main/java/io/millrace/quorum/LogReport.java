@@ -8,6 +8,7 @@ import io.millrace.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// What a node reports about its replicas of the partitions without a leader.
 ///
@@ -28,6 +29,10 @@ public record LogReport(Map<PartitionId, LogPosition> logs, boolean isOpening) {
             out.number(log.highWatermark());
             out.flag(log.isIntact());
             out.number(log.readableEnd());
+            out.list(log.epochEnds().entrySet(), end -> {
+                out.number(end.getKey().intValue());
+                out.number(end.getValue().longValue());
+            });
         });
         out.flag(isOpening);
         return ByteBuffer.wrap(out.toBytes());
@@ -45,7 +50,14 @@ public record LogReport(Map<PartitionId, LogPosition> logs, boolean isOpening) {
                             in.number(),
                             in.longNumber(),
                             in.flag(),
-                            in.longNumber()));
+                            in.longNumber(),
+                            epochEnds(in)));
         return new LogReport(logs, in.flag());
+    }
+
+    private static Map<Integer, Long> epochEnds(FieldReader in) {
+        var ends = new TreeMap<Integer, Long>();
+        for (int remaining = in.count(); remaining > 0; remaining--) ends.put(in.number(), in.longNumber());
+        return ends;
     }
 }

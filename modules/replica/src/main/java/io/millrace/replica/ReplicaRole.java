@@ -9,6 +9,8 @@ import io.millrace.replica.AppendResult.Refused;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.FetchedPartition;
 import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +62,19 @@ final class ReplicaRole {
                 lastEpoch(),
                 partition.highWatermark(),
                 !partition.hasCorruptRecords(),
-                readableEnd);
+                readableEnd,
+                uncommittedEpochEnds());
+    }
+
+    private Map<Integer, Long> uncommittedEpochEnds() {
+        var ends = new TreeMap<Integer, Long>();
+        for (int epoch = lastEpoch(); epoch > 0 && !log.epochs().isBeforeFirstEpoch(epoch - 1); ) {
+            var previous = log.epochs().endOffsetFor(epoch - 1, log.endOffset());
+            if (previous.endOffset() <= partition.highWatermark()) break;
+            epoch = previous.epoch();
+            ends.put(epoch, previous.endOffset());
+        }
+        return ends;
     }
 
     /// The leader epoch of the last record in the log, -1 when it is empty.

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 /// are up have restarted, since a disk may come back in an earlier state, and for an automatic unclean election.
 ///
 /// Invariant: with one such disk, the better log of any two eligible leaders has all committed records. So does
-/// every log that is ahead of it. With less evidence, a leader is chosen only after a waiting time, and never a
+/// every log that covers it. With less evidence, a leader is chosen only after a waiting time, and never a
 /// replica that is known to lack committed records (docs/decisions/0066).
 public final class ReplicaComparison {
 
@@ -91,7 +91,7 @@ public final class ReplicaComparison {
         var fork = image.links().partition(id).fork();
         boolean isCopied =
                 image.links().mirror(id.topicId()) != null || (fork != null && fork.offset() >= eligible.endOffset());
-        return other.isIntact() && other.startOffset() >= eligible.startOffset() && !isCopied;
+        return other.isIntact() && other.covers(eligible) && other.startOffset() >= eligible.startOffset() && !isCopied;
     }
 
     /// Of equal logs, the first replica is preferred.

@@ -22,6 +22,8 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Three nodes have stopped one after the other, so nodes 2 and 3 are the eligible leaders.
 class ReplicaComparisonTest {
@@ -63,6 +65,16 @@ class ReplicaComparisonTest {
         assertEquals(2, state().leader());
         assertEquals(List.of(3), state().eligibleLeaders(), "it is not known to lack anything");
         assertEquals(Errors.INVALID_REQUEST, cluster.changeIsr("orders", 3).code(), "nor to have everything");
+    }
+
+    /// Node 1 has led in epoch 1 without committing anything. Its successor may have committed more of epoch 0.
+    @ParameterizedTest
+    @CsvSource({"599, 3", "600, 1"})
+    void aFormerLeaderIsElectedOnlyIfItContinuesTheEligibleLog(long endOfFirstEpoch, int leader) {
+        restart(1, 2, 3);
+        var former = new LogPosition(0, 900, 1, 300, true, 900, Map.of(0, endOfFirstEpoch));
+        compare(Map.of(1, former, 2, COMPLETE, 3, COMPLETE), false);
+        assertEquals(leader, state().leader());
     }
 
     @Test
