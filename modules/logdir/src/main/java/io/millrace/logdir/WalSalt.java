@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,15 +36,18 @@ final class WalSalt {
     ///         acknowledged records, and cannot be read without it
     static Uuid readOrCreate(Disk disk, Path dir, Supplier<Uuid> ids) throws IOException {
         var file = dir.resolve(FILE);
-        if (ChecksummedCheckpointFile.readIfIntact(disk, file, 1).isPresent()) return read(disk, dir);
-        var salt = findInFrames(disk, dir).orElseGet(ids);
+        var stored = ChecksummedCheckpointFile.readIfIntact(disk, file, 1).isPresent() ? read(disk, dir) : null;
+        var salt = findInFrames(disk, dir, stored).orElseGet(ids);
+        if (salt.equals(stored)) return salt;
         ChecksummedCheckpointFile.replace(disk, file, List.of(salt.toString()));
         return salt;
     }
 
     /// A file of the write-ahead log begins with a frame, and never with bytes of a producer. Empty if nothing was
-    /// written yet.
-    private static Optional<Uuid> findInFrames(Disk disk, Path dir) throws IOException {
+    /// written or stored yet.
+    ///
+    /// @param stored the salt in the file, which may be an earlier version of it
+    private static Optional<Uuid> findInFrames(Disk disk, Path dir, @Nullable Uuid stored) throws IOException {
         boolean isWritten = false;
         for (var name : disk.list(dir)) {
             var path = dir.resolve(name);
@@ -54,13 +58,14 @@ final class WalSalt {
                 file.readFully(start, 0);
             }
             var salt = new Uuid(start.getLong(0), start.getLong(Long.BYTES));
+            if (salt.equals(stored)) return Optional.of(salt);
             if (salt.equals(Uuid.ZERO_UUID)
                     || WalReader.find(disk, List.of(path), salt).lastFrameNumber() == 0) continue;
-            LOG.warn("{} is missing or corrupt: it is restored from {}", dir.resolve(FILE), path);
+            LOG.warn("{} is missing, corrupt or out of date: it is restored from {}", dir.resolve(FILE), path);
             return Optional.of(salt);
         }
-        if (isWritten) throw new IOException(errorMessage(dir.resolve(FILE), "missing or damaged"));
-        return Optional.empty();
+        if (isWritten && stored == null) throw new IOException(errorMessage(dir.resolve(FILE), "missing or damaged"));
+        return Optional.ofNullable(stored);
     }
 
     /// The salt of a log directory that has one.

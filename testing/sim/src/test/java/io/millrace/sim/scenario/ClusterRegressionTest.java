@@ -11,6 +11,16 @@ import org.junit.jupiter.api.Test;
 class ClusterRegressionTest {
 
     @Test
+    void anEarlierSaltDoesNotHideTheWriteAheadLog() {
+        assertDoesNotThrow(() -> Scenario.GROWTH.run(68, null));
+    }
+
+    @Test
+    void aFormerLeaderDoesNotWinByItsUncommittedEpoch() {
+        assertDoesNotThrow(() -> Scenario.REMOVALS.run(108, null));
+    }
+
+    @Test
     void aDeletedGroupMayAssignNothingInItsFirstGeneration() {
         assertDoesNotThrow(() -> Scenario.DAYS.run(10_000_331, null));
     }
