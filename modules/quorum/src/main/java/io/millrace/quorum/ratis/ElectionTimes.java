@@ -8,5 +8,6 @@ import java.time.Duration;
 /// @param restartWait see [RatisFirstElection]
 public record ElectionTimes(Duration timeout, Duration restartWait) {
 
-    static final ElectionTimes WITHOUT_WAIT = new ElectionTimes(RatisConfig.DEFAULT_ELECTION_TIMEOUT, Duration.ZERO);
+    static final ElectionTimes SHORT_WAIT =
+            new ElectionTimes(RatisConfig.DEFAULT_ELECTION_TIMEOUT, Duration.ofSeconds(2));
 }

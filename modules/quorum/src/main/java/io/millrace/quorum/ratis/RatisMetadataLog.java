@@ -111,7 +111,7 @@ public final class RatisMetadataLog implements MetadataLog {
     /// @param clusterId the id of its cluster
     /// @param nodeId    this node
     public RatisMetadataLog(Path dir, String clusterId, int nodeId) {
-        this(dir, clusterId, nodeId, true, RaftTransport.NO_PEERS, ElectionTimes.WITHOUT_WAIT);
+        this(dir, clusterId, nodeId, true, RaftTransport.NO_PEERS, ElectionTimes.SHORT_WAIT);
     }
 
     /// @param mayBootstrap whether a new log may start with this node as the only voter. Otherwise it waits until

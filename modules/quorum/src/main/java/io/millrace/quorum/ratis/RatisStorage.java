@@ -26,9 +26,9 @@ public final class RatisStorage implements VoterStorage {
     private final ExecutorService executor = Executors.newCachedThreadPool(
             work -> Thread.ofPlatform().name("voter").daemon().unstarted(work));
 
-    /// With the default election timeout, and no wait for absent voters.
+    /// With the default election timeout, and a short wait for absent voters.
     public RatisStorage(Path dir, String clusterId, int nodeId) {
-        this(dir, clusterId, nodeId, ElectionTimes.WITHOUT_WAIT);
+        this(dir, clusterId, nodeId, ElectionTimes.SHORT_WAIT);
     }
 
     /// @param dir       a directory for this log alone; created when this node becomes a voter
