@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A small file of a node whose format has no room for a checksum, and its backup, which has one. Only the
+/// A small file of a node whose format has no field for a checksum, and its backup, which has one. Only the
 /// owner can read them.
 ///
 /// People and earlier releases change the file without its backup. So the backup counts only if the file is

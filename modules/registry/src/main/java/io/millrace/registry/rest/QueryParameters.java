@@ -48,7 +48,7 @@ final class QueryParameters {
     }
 
     private static void checkFlag(String name, String value) {
-        // Whoever writes `?dryRun` does not expect a change.
+        // A user who writes `?dryRun` does not expect a change.
         if (value.isEmpty() && !name.equals("dryRun")) return;
         if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
             throw new IllegalArgumentException(name + " must be true or false");

@@ -51,7 +51,7 @@ final class CoordinatorMemory<M> {
         stateMachines.remove(stateMachine);
     }
 
-    /// Warns once for each budget, because most responses have no room for the reason of a refusal.
+    /// Warns once for each budget, because most responses have no field for the reason of a refusal.
     void warnIfFull(M stateMachine) {
         for (var budget : budgets) {
             if (budget.usedPercent().applyAsLong(stateMachine) >= 100 && reported.add(budget.kind()))

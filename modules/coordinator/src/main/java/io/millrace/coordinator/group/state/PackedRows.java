@@ -37,7 +37,7 @@ final class PackedRows {
         write(bytes, widths, row * rowBytes, column, value);
     }
 
-    /// Makes room for a row, all of whose columns the caller has to set.
+    /// Inserts a row, all of whose columns the caller has to set.
     void insert(int row) {
         if ((size + 1) * rowBytes > bytes.length)
             bytes = Arrays.copyOf(bytes, (size + 1 + size / GROWTH_DIVISOR) * rowBytes);
