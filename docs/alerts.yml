@@ -145,7 +145,7 @@ groups:
         expr: increase(millrace_producers_evicted_total{job="millrace",state="active"}[5m]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} forgets active producers, and may store their retries twice"
+          summary: "{{ $labels.instance }} forgets active producers, whose sends may time out"
           action: "Give this node a larger heap, at least that of the other nodes."
 
       - alert: MillraceLoopBusy

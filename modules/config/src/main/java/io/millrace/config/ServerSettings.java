@@ -235,7 +235,7 @@ public final class ServerSettings {
             .doc("The state of a producer that has not written to a partition for this long is deleted there.");
 
     public static final ConfigKey<Integer> PRODUCER_EVICTION_IDLE_MS = ConfigKey.ofInt(
-                    "producer.id.eviction.idle.ms", 120_000)
+                    "producer.id.eviction.idle.ms", 360_000)
             .allow(v -> v >= 1, "1 or more milliseconds")
             .doc("When the memory for producers runs short, their state is deleted after this time already. It should"
                     + " be at least their delivery.timeout.ms.");

@@ -13,17 +13,20 @@ import java.util.concurrent.atomic.AtomicLong;
 /// |---|---|
 /// | 90 % | logs evict idle producers |
 /// | 100 % | leaders admit new producers only slowly |
-/// | 150 % | logs evict their oldest producers, idle or not: a follower or a recovery cannot refuse a batch |
+/// | 112 % | leaders admit no producers to the larger logs |
+/// | 125 % | logs evict their oldest producers, idle or not: a follower or a recovery cannot refuse a batch |
 ///
 /// Logs with few producers are exempt, so a careless client affects only the partitions that it writes to.
 public final class ProducerBudget {
 
     private static final int EVICTION_PERCENT = 90;
-    private static final int OVERFLOW_PERCENT = 150;
+    private static final int REFUSAL_PERCENT = 112;
 
-    /// The exempt logs together take at most this part of the budget, and so do the producers that are admitted
-    /// above the limit until the first of them is idle.
-    private static final int RESERVE_DIVISOR = 8;
+    /// The exempt logs together take at most this part of the budget.
+    private static final int EXEMPT_DIVISOR = 8;
+
+    /// The producers that are admitted above the limit take this part of it until the first of them is idle.
+    private static final int ADMISSION_DIVISOR = 10;
 
     /// A snapshot of this much state still fits into one buffer.
     private static final long MAX_LIMIT_BYTES = 1L << 30;
@@ -46,7 +49,7 @@ public final class ProducerBudget {
         this.limitBytes = Math.min(limitBytes, MAX_LIMIT_BYTES);
         this.minIdle = minIdle;
         this.admissionRate =
-                new RateLimit(1000.0 * this.limitBytes / RESERVE_DIVISOR / minIdle.toMillis(), BURST, minIdle);
+                new RateLimit(1000.0 * this.limitBytes / ADMISSION_DIVISOR / minIdle.toMillis(), BURST, minIdle);
         this.admittedUntilNs = new AtomicLong(nowNs);
         this.refusals = metrics.counter(
                 "millrace_producers_refused_total", "Batches of new producers that were refused for lack of memory");
@@ -69,9 +72,13 @@ public final class ProducerBudget {
     }
 
     /// Whether a log whose producers take `logBytes` may get another producer of `addedBytes`.
-    public boolean tryAdmit(long logBytes, int addedBytes, long nowNs) {
+    ///
+    /// @param hasOverflowed whether the log has got more producers than fit, as in a replay of its history. They
+    ///                      only seem active then, and must not lock out all newcomers.
+    public boolean tryAdmit(long logBytes, int addedBytes, boolean hasOverflowed, long nowNs) {
         if (usedBytes.get() < limitBytes || isExempt(logBytes)) return true;
-        if (RateLimit.excessNs(admittedUntilNs.get(), nowNs) > 0) {
+        boolean isFull = usedPercent() >= REFUSAL_PERCENT && logBytes > equalShareBytes() && !hasOverflowed;
+        if (isFull || RateLimit.excessNs(admittedUntilNs.get(), nowNs) > 0) {
             refusals.add(1);
             return false;
         }
@@ -79,16 +86,24 @@ public final class ProducerBudget {
         return true;
     }
 
-    /// Whether a log whose producers take `logBytes` has to evict a producer that was last seen `idleNs` ago.
-    public boolean mustEvict(long logBytes, long idleNs) {
-        return isIdle(idleNs)
-                ? usedPercent() >= EVICTION_PERCENT && !isExempt(logBytes)
-                : usedPercent() >= OVERFLOW_PERCENT && logBytes > equalShareBytes();
+    /// Whether a log whose producers take `logBytes` has to evict those that are idle.
+    public boolean mustEvictIdle(long logBytes) {
+        return usedPercent() >= EVICTION_PERCENT && !isExempt(logBytes);
     }
 
-    /// Counts an eviction.
-    public void onEvicted(long idleNs) {
-        (isIdle(idleNs) ? idleEvictions : activeEvictions).add(1);
+    /// The same for producers that may still retry.
+    public boolean mustEvictActive(long logBytes) {
+        return usedPercent() >= ClientState.PRODUCERS.maxPercent() && logBytes > equalShareBytes();
+    }
+
+    /// Counts the eviction of an idle producer.
+    public void onIdleEvicted() {
+        idleEvictions.add(1);
+    }
+
+    /// Counts the eviction of a producer that may still retry.
+    public void onActiveEvicted() {
+        activeEvictions.add(1);
     }
 
     /// The producers of one log have grown or shrunk.
@@ -97,16 +112,17 @@ public final class ProducerBudget {
         logsWithProducers.addAndGet(Long.signum(newBytes) - Long.signum(oldBytes));
     }
 
+    /// After this time without a batch, a producer is assumed to retry nothing.
+    public Duration minIdle() {
+        return minIdle;
+    }
+
     public long usedPercent() {
         return usedBytes.get() * 100 / limitBytes;
     }
 
-    private boolean isIdle(long idleNs) {
-        return idleNs >= minIdle.toNanos();
-    }
-
     private boolean isExempt(long logBytes) {
-        return logBytes <= equalShareBytes() / RESERVE_DIVISOR;
+        return logBytes <= equalShareBytes() / EXEMPT_DIVISOR;
     }
 
     private long equalShareBytes() {

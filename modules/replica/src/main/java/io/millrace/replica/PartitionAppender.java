@@ -213,11 +213,16 @@ final class PartitionAppender implements PartitionExtension.Host {
                 && quotaRefusal(batch, options) == null
                 && gate.refusal(batch) == null
                 && !mayHaveOvertaken(batch)
+                && !mayBeStored(batch, options)
                 && (!needsAdmission(batch, options) || log.producers().tryAdmit());
     }
 
     private boolean mayHaveOvertaken(RecordBatch batch) {
         return log.producers().lacksPredecessor(batch) && !lowestSequences.isOldestInFlight(batch);
+    }
+
+    private boolean mayBeStored(RecordBatch batch, AppendOptions options) {
+        return needsAdmission(batch, options) && log.producers().mayBeRetryOfEvicted(batch);
     }
 
     private boolean needsAdmission(RecordBatch batch, AppendOptions options) {
@@ -271,10 +276,18 @@ final class PartitionAppender implements PartitionExtension.Host {
                 if (options.logEnd() >= 0 && options.logEnd() != log.endOffset())
                     yield refused(
                             new Refused(Errors.OFFSET_OUT_OF_RANGE, "the log ends at " + log.endOffset()), release);
+                if (!isStored && mayBeStored(batch, options)) yield refusePossibleDuplicate(batch, release);
                 var reason = isStored ? null : retryReason(batch, options);
                 yield reason == null ? appendNew(batch, options, release) : askForRetry(batch, reason, release);
             }
         };
+    }
+
+    private Promise<AppendResult> refusePossibleDuplicate(RecordBatch batch, Runnable release) {
+        expectRetry(batch);
+        var reason = "the node had to forget active producers, and may have stored this batch before;"
+                + " retry, and give it a larger heap";
+        return refused(new Refused(Errors.NOT_ENOUGH_REPLICAS, reason), release);
     }
 
     /// With this error all clients send the same batch again, and know that it was not appended.

@@ -227,6 +227,23 @@ class PartitionTest extends ReplicaTest {
         assertEquals(partition.logEndOffset(), offsets(next).end());
     }
 
+    @Test
+    void theRetryOfAProducerThatWasEvictedEarlyIsNotStoredTwice() throws IOException {
+        var partition = fixture.orders();
+        append(partition, fixture.producerBatch(0, 0), ALL);
+        fixture.loop.endIteration();
+        // as on a follower, which cannot refuse them
+        var producers = partition.log().producers();
+        for (long id = 1; producers.find(0) != null; id++)
+            producers.onAppended(new RecordBatch(fixture.producerBatch(id, 0), 0), fixture.loop.monotonicNs());
+
+        var retried = append(partition, fixture.producerBatch(0, 0), ALL);
+        var newcomer = append(partition, fixture.producerBatch(1_000_000, 0), ALL);
+        fixture.loop.endIteration();
+        assertRefused(Errors.NOT_ENOUGH_REPLICAS, retried);
+        assertEquals(new OffsetRange(3, 6), offsets(newcomer));
+    }
+
     /// The node that repeats it does not know when the first attempt was.
     @Test
     void aRepeatedBatchOfAOneTimeProducerGetsItsTimestamp() throws IOException {

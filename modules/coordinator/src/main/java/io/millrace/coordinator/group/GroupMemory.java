@@ -33,9 +33,6 @@ public final class GroupMemory {
     /// The entry of a group in a map, with an empty id and no offsets.
     private static final int ENTRY_BYTES = 240;
 
-    /// Existing groups may exceed the budget by this part, for new partitions and topics.
-    private static final int RESERVE_DIVISOR = 8;
-
     /// Existing metadata of an offset may always grow to this length.
     private static final int SHORT_METADATA_CHARS = 64;
 
@@ -109,7 +106,7 @@ public final class GroupMemory {
 
     private boolean mayCommit(@Nullable Group group, CommitOffsets commit) {
         if (group == null) return groupsPercent() < 100;
-        if (groupBytes < maxGroupBytes + maxGroupBytes / RESERVE_DIVISOR) return true;
+        if (groupBytes < maxGroupBytes * ClientState.GROUPS.maxPercent() / 100) return true;
         for (var offset : commit.offsets()) {
             var current = group.offsets().committed(offset.topic(), offset.partition());
             int chars = offset.metadata() == null ? 0 : offset.metadata().length();

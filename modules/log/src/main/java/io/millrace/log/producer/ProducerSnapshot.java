@@ -1,11 +1,14 @@
 package io.millrace.log.producer;
 
+import io.millrace.model.record.OneTimeProducers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
@@ -49,6 +52,11 @@ public final class ProducerSnapshot {
         public Entry withoutTransaction() {
             return new Entry(
                     producerId, epoch, lastSequence, lastOffset, offsetDelta, timestampMs, coordinatorEpoch, -1);
+        }
+
+        /// Whether it is no batch, but stands for [EvictedProducers].
+        boolean isOfEvictedProducers() {
+            return producerId < 0 && lastSequence < 0 && txnFirstOffset < 0;
         }
 
         private boolean isValid() {
@@ -122,13 +130,25 @@ public final class ProducerSnapshot {
     }
 
     /// A snapshot of the producers that have an open transaction, and of the latest others up to about `maxBytes`.
+    /// The rest become [EvictedProducers].
     static ByteBuffer encodeLatest(List<Entry> entries, int maxBytes) {
         var kept = new ArrayList<Entry>();
+        var omitted = new TreeMap<Boolean, EvictedProducers>();
         int[] lastEntries = lastEntriesByTime(entries);
         for (int i = lastEntries.length - 1; i >= 0; i--) {
-            if (kept.size() < maxBytes / ENTRY_BYTES || entries.get(lastEntries[i]).txnFirstOffset >= 0)
-                kept.addAll(entriesOfProducer(entries, lastEntries[i]));
+            var batches = entriesOfProducer(entries, lastEntries[i]);
+            var last = batches.getLast();
+            if (kept.size() < maxBytes / ENTRY_BYTES || last.txnFirstOffset >= 0) {
+                kept.addAll(batches);
+                continue;
+            }
+            for (var batch : batches) {
+                var bounds = EvictedProducers.of(batch, TimeUnit.MILLISECONDS.toNanos(last.timestampMs));
+                omitted.merge(OneTimeProducers.isOneTime(bounds.maxId()), bounds, EvictedProducers::merge);
+            }
         }
+        for (var bounds : omitted.values())
+            kept.add(bounds.toEntry(TimeUnit.NANOSECONDS.toMillis(bounds.lastSeenNs())));
         return encode(kept);
     }
 

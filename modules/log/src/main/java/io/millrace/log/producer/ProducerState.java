@@ -35,8 +35,8 @@ final class ProducerState {
     /// The heap of a producer without batches, with its entry in a map.
     private static final int EMPTY_BYTES = 136;
 
-    /// The heap of a producer with one batch.
-    static final int NEW_BYTES = EMPTY_BYTES + BATCH_FIELDS * Long.BYTES;
+    /// The heap of a producer with all its batches.
+    static final int MAX_BYTES = EMPTY_BYTES + MAX_BATCHES * BATCH_FIELDS * Long.BYTES;
 
     final long producerId;
     private short epoch;
@@ -48,7 +48,7 @@ final class ProducerState {
     private long lastTimestampMs = NONE;
 
     /// The remembered batches, oldest first, each as [#BATCH_FIELDS] numbers. Most producers have a single batch,
-    /// so the array has no spare room.
+    /// so the array has no spare capacity.
     private long[] batches = NO_BATCHES;
 
     /// How many sequences up to the last one are known to have been appended in this epoch, without a gap.
@@ -86,8 +86,7 @@ final class ProducerState {
     private void addBatch(int lastSequence, int offsetDelta, long lastOffset, long timestampMs) {
         boolean continues = count() > 0 && isNextSequence((lastSequence - offsetDelta) & Integer.MAX_VALUE);
         consecutive = (int) Math.min((continues ? consecutive : 0L) + offsetDelta + 1, MAX_CONSECUTIVE);
-        int capacity = OneTimeProducers.isOneTime(producerId) ? 1 : MAX_BATCHES;
-        if (count() < capacity) batches = Arrays.copyOf(batches, batches.length + BATCH_FIELDS);
+        if (count() < capacity()) batches = Arrays.copyOf(batches, batches.length + BATCH_FIELDS);
         else System.arraycopy(batches, BATCH_FIELDS, batches, 0, batches.length - BATCH_FIELDS);
         int newest = slot(1);
         batches[newest + SEQUENCES] = ((long) lastSequence << Integer.SIZE) | Integer.toUnsignedLong(offsetDelta);
@@ -245,8 +244,20 @@ final class ProducerState {
                 txnFirst);
     }
 
+    /// What remains of it if it is evicted before it is idle.
+    EvictedProducers asEvicted() {
+        long maxTimestampMs = lastTimestampMs;
+        for (int i = 1; i <= count(); i++) maxTimestampMs = Math.max(maxTimestampMs, batches[slot(i) + TIMESTAMP_MS]);
+        return new EvictedProducers(producerId, maxTimestampMs, lastSeenNs);
+    }
+
+    /// The size to which it can grow, so that the batches of admitted producers never force an eviction.
     int heapBytes() {
-        return EMPTY_BYTES + batches.length * Long.BYTES;
+        return EMPTY_BYTES + capacity() * BATCH_FIELDS * Long.BYTES;
+    }
+
+    private int capacity() {
+        return OneTimeProducers.isOneTime(producerId) ? 1 : MAX_BATCHES;
     }
 
     private int count() {

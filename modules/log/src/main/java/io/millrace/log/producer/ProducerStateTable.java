@@ -114,6 +114,12 @@ public final class ProducerStateTable {
         return batch.hasProducerId() && states.find(batch.producerId()) == null;
     }
 
+    /// Whether the batch of an unknown producer may be in the log already, see [EvictedProducers]. The original of
+    /// a transactional batch would have opened a transaction, which prevents the eviction.
+    public boolean mayBeRetryOfEvicted(RecordBatch batch) {
+        return !batch.isTransactional() && states.mayBeRetryOfEvicted(batch, clock.monotonicNs());
+    }
+
     /// Asks for the memory for another producer.
     public boolean tryAdmit() {
         return states.tryAdmit(clock.monotonicNs());
@@ -146,20 +152,20 @@ public final class ProducerStateTable {
             return null;
         }
         var state = states.find(batch.producerId());
-        int oldBytes = state == null ? 0 : state.heapBytes();
+        boolean isNew = state == null;
         if (state == null) state = new ProducerState(batch.producerId(), batch.producerEpoch());
         long oldTxnFirstOffset = state.txnFirstOffset();
         state.onAppended(batch, nowNs);
-        put(state, oldBytes);
+        put(state, isNew);
         if (state.txnFirstOffset() == oldTxnFirstOffset) return null;
         if (oldTxnFirstOffset != ProducerState.NONE) return onTransactionEnded(oldTxnFirstOffset, batch);
         unstableTransactions.onBegin(state.txnFirstOffset());
         return null;
     }
 
-    private void put(ProducerState state, int oldBytes) {
-        states.put(state, oldBytes);
-        if (state.heapBytes() > oldBytes) states.evict(Long.MAX_VALUE, clock.monotonicNs());
+    private void put(ProducerState state, boolean isNew) {
+        states.put(state, isNew);
+        if (isNew) states.evict(Long.MAX_VALUE, clock.monotonicNs());
     }
 
     private @Nullable AbortedTransaction onTransactionEnded(long firstOffset, RecordBatch control) {
@@ -241,13 +247,15 @@ public final class ProducerStateTable {
 
     /// The content of a snapshot file.
     public ByteBuffer encodeSnapshot() {
-        return ProducerSnapshot.encode(
-                states.stream().mapToInt(ProducerState::snapshotEntryCount).sum(), this::addSnapshotEntries);
+        int count = states.stream().mapToInt(ProducerState::snapshotEntryCount).sum();
+        return ProducerSnapshot.encode(count + states.evicted().size(), this::addSnapshotEntries);
     }
 
     private void addSnapshotEntries(Consumer<ProducerSnapshot.Entry> entries) {
         long nowNs = clock.monotonicNs();
         long nowMs = clock.wallMs();
+        for (var bounds : states.evicted())
+            entries.accept(bounds.toEntry(nowMs - TimeUnit.NANOSECONDS.toMillis(nowNs - bounds.lastSeenNs())));
         states.stream()
                 .forEachOrdered(state -> state.addSnapshotEntries(
                         entries, nowMs - TimeUnit.NANOSECONDS.toMillis(nowNs - state.lastSeenNs())));
@@ -268,10 +276,14 @@ public final class ProducerStateTable {
         for (int index : lastEntries) {
             var last = entries.get(index);
             long earlierMs = Math.clamp(newestMs - last.timestampMs(), 0, MAX_INACTIVE_MS);
+            long lastSeenNs = lastNs - TimeUnit.MILLISECONDS.toNanos(earlierMs);
+            if (last.isOfEvictedProducers()) {
+                states.addEvicted(EvictedProducers.of(last, lastSeenNs));
+                continue;
+            }
             var state = new ProducerState(last.producerId(), last.epoch());
-            for (var entry : ProducerSnapshot.entriesOfProducer(entries, index))
-                state.restore(entry, lastNs - TimeUnit.MILLISECONDS.toNanos(earlierMs));
-            put(state, 0);
+            for (var entry : ProducerSnapshot.entriesOfProducer(entries, index)) state.restore(entry, lastSeenNs);
+            put(state, true);
         }
         unstableTransactions.resetTo(
                 offset,

@@ -2,7 +2,10 @@ package io.millrace.log.producer;
 
 import io.millrace.logdir.ProducerBudget;
 import io.millrace.model.record.OneTimeProducers;
+import io.millrace.model.record.RecordBatch;
+import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -26,6 +29,10 @@ final class RecentProducers {
     private SequencedMap<Long, ProducerState> oneTime = new LinkedHashMap<>();
 
     private final Map<Long, ProducerState> inTransaction = new TreeMap<>();
+
+    /// By whether they are [OneTimeProducers]. A truncation keeps them, because bounds may be too high.
+    private final Map<Boolean, EvictedProducers> evicted = new TreeMap<>();
+
     private @Nullable ProducerState newest;
     private int peakSize;
     private long heapBytes;
@@ -42,10 +49,8 @@ final class RecentProducers {
         return state != null ? state : inTransaction.get(producerId);
     }
 
-    /// Adds a producer that has just been seen, or updates its place and size.
-    ///
-    /// @param oldBytes its size before; 0 if it is new
-    void put(ProducerState state, int oldBytes) {
+    /// Adds a producer that has just been seen, or updates its place.
+    void put(ProducerState state, boolean isNew) {
         Long id = state.producerId;
         if (state.txnFirstOffset() == ProducerState.NONE) {
             if (queueOf(id).putLast(id, state) == null) inTransaction.remove(id);
@@ -54,18 +59,36 @@ final class RecentProducers {
         }
         newest = state;
         peakSize = Math.max(peakSize, evictable.size() + oneTime.size());
-        resize(state.heapBytes() - oldBytes);
+        if (isNew) resize(state.heapBytes());
     }
 
     boolean tryAdmit(long nowNs) {
         evict(Long.MAX_VALUE, nowNs);
-        return budget.tryAdmit(heapBytes, ProducerState.NEW_BYTES, nowNs);
+        return budget.tryAdmit(heapBytes, ProducerState.MAX_BYTES, !evicted.isEmpty(), nowNs);
+    }
+
+    /// Whether a producer that was evicted, and is not idle yet, may have sent `batch` before.
+    boolean mayBeRetryOfEvicted(RecordBatch batch, long nowNs) {
+        var bounds = evicted.get(OneTimeProducers.isOneTime(batch.producerId()));
+        return bounds != null
+                && !isIdle(bounds.maxId(), nowNs - bounds.lastSeenNs())
+                && bounds.mayHaveSent(batch, retryTime(bounds.maxId()));
+    }
+
+    void addEvicted(EvictedProducers bounds) {
+        evicted.merge(OneTimeProducers.isOneTime(bounds.maxId()), bounds, EvictedProducers::merge);
+    }
+
+    List<EvictedProducers> evicted() {
+        return List.copyOf(evicted.values());
     }
 
     /// Forgets the least recently seen producers, as long as they have expired or the budget demands it.
     void evict(long expiryNs, long nowNs) {
-        evict(oneTime, OneTimeProducers.EXPIRATION.toNanos(), expiryNs, nowNs);
-        evict(evictable, 0, expiryNs, nowNs);
+        evicted.values().removeIf(bounds -> isIdle(bounds.maxId(), nowNs - bounds.lastSeenNs()));
+        evict(oneTime, expiryNs, nowNs);
+        evict(evictable, expiryNs, nowNs);
+        evictOverflow();
         int size = evictable.size() + oneTime.size();
         if (size < peakSize / SHRINK_FACTOR) {
             evictable = new LinkedHashMap<>(evictable);
@@ -74,19 +97,36 @@ final class RecentProducers {
         }
     }
 
-    /// @param activeNs for so long after its last batch, a producer does not count as idle
-    private void evict(Map<Long, ProducerState> queue, long activeNs, long expiryNs, long nowNs) {
+    private void evict(Map<Long, ProducerState> queue, long expiryNs, long nowNs) {
         for (var states = queue.values().iterator(); states.hasNext(); ) {
             var oldest = states.next();
             long unseenNs = nowNs - oldest.lastSeenNs();
             if (unseenNs < expiryNs) {
-                long idleNs = unseenNs < activeNs ? 0 : unseenNs;
-                if (!budget.mustEvict(heapBytes, idleNs)) break;
-                budget.onEvicted(idleNs);
+                if (!isIdle(oldest.producerId, unseenNs) || !budget.mustEvictIdle(heapBytes)) break;
+                budget.onIdleEvicted();
             }
             states.remove();
             onRemoved(oldest);
         }
+    }
+
+    /// Takes from the longer queue, so that a flood of one kind of producers spares the other kind.
+    private void evictOverflow() {
+        while (budget.mustEvictActive(heapBytes)) {
+            var oldest = (oneTime.size() > evictable.size() ? oneTime : evictable).pollFirstEntry();
+            if (oldest == null) return;
+            addEvicted(oldest.getValue().asEvicted());
+            budget.onActiveEvicted();
+            onRemoved(oldest.getValue());
+        }
+    }
+
+    private boolean isIdle(long producerId, long unseenNs) {
+        return unseenNs >= retryTime(producerId).toNanos();
+    }
+
+    private Duration retryTime(long producerId) {
+        return OneTimeProducers.isOneTime(producerId) ? OneTimeProducers.EXPIRATION : budget.minIdle();
     }
 
     /// Forgets the producers that match and have no open transaction.

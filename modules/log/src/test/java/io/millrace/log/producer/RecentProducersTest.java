@@ -1,6 +1,7 @@
 package io.millrace.log.producer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,7 +25,7 @@ class RecentProducersTest {
 
     private final TestClock clock = new TestClock();
     private final ProducerBudget budget =
-            new ProducerBudget((long) CAPACITY * ProducerState.NEW_BYTES, MIN_IDLE, Metrics.NONE, clock.monotonicNs());
+            new ProducerBudget((long) CAPACITY * ProducerState.MAX_BYTES, MIN_IDLE, Metrics.NONE, clock.monotonicNs());
     private final ProducerStateTable producers = new ProducerStateTable(clock, budget);
 
     private void append(ProducerStateTable table, long id, int sequence) {
@@ -46,13 +47,13 @@ class RecentProducersTest {
     @Test
     void atTheLimitNewProducersAreAdmittedSlowlyAndNoneIsForgotten() {
         assertEquals(CAPACITY + 1, flood(0));
-        clock.advance(1_000);
+        clock.advance(1_250);
         assertEquals(1, flood(10_000));
         assertEquals(CAPACITY + 2, producers.activeProducers().size());
     }
 
     @Test
-    void idleProducersMakeRoomButNotThoseThatAreActiveOrInATransaction() {
+    void idleProducersAreEvictedButNotThoseThatAreActiveOrInATransaction() {
         append(producers, 0, 0);
         beginTransaction(producers, 1);
         flood(2);
@@ -93,9 +94,53 @@ class RecentProducersTest {
     @Test
     void aFollowerStaysWithinBoundsAndReturnsItsMemory() {
         for (int id = 0; id < 5 * CAPACITY; id++) append(producers, id, 0);
-        assertEquals(149, budget.usedPercent());
+        assertEquals(124, budget.usedPercent());
         producers.releaseBudget();
         assertEquals(0, budget.usedPercent());
+    }
+
+    @Test
+    void aLeaderEvictsNoProducerThatGoesOnWriting() {
+        int count = 0;
+        for (int round = 0; round < 400; round++) {
+            count += flood(count);
+            for (int id = 0; round % 50 == 0 && id < count; id++) append(producers, id, 1 + round / 50);
+            clock.advance(1_250);
+        }
+        assertEquals(count, producers.activeProducers().size());
+        assertEquals(0, flood(count));
+    }
+
+    private static RecordBatch firstBatch(long id) {
+        return LogFixture.batch(1, 1, 50, id, 0, 0);
+    }
+
+    @Test
+    void theRetryOfAnEvictedProducerIsRecognizedUntilItHasTimedOutAlsoAfterARestart() throws IOException {
+        for (int id = 0; id < 2 * CAPACITY; id++) append(producers, id, 0);
+        var restarted = new ProducerStateTable(clock, budget);
+        producers.releaseBudget();
+        restarted.restore(ProducerSnapshot.decode(producers.encodeSnapshot()), 1, clock.monotonicNs());
+
+        clock.advance(MIN_IDLE.toMillis() - 1);
+        for (int id = 0; id < 2 * CAPACITY; id++)
+            assertEquals(restarted.find(id) == null, restarted.mayBeRetryOfEvicted(firstBatch(id)));
+        clock.advance(1);
+        assertFalse(restarted.mayBeRetryOfEvicted(firstBatch(0)));
+    }
+
+    @Test
+    void aReplayOfOldKeysHoldsUpNeitherNewKeysNorOtherProducers() {
+        append(producers, 0, 0);
+        for (int hash = 0; hash < 3 * CAPACITY; hash++) append(producers, OneTimeProducers.id(hash), 0);
+        assertNotNull(producers.find(0));
+        assertTrue(producers.tryAdmit());
+        assertFalse(producers.mayBeRetryOfEvicted(firstBatch(1)));
+
+        var batch = firstBatch(OneTimeProducers.id(0));
+        assertTrue(producers.mayBeRetryOfEvicted(batch));
+        long laterMs = batch.maxTimestampMs() + OneTimeProducers.EXPIRATION.toMillis() + 1;
+        assertFalse(producers.mayBeRetryOfEvicted(new RecordBatch(batch.bytes().putLong(35, laterMs), 0)));
     }
 
     /// Earlier releases wrote the producers in any order.
@@ -114,11 +159,13 @@ class RecentProducersTest {
         assertTrue(producers.isInTransaction(0, (short) 0));
         assertNotNull(producers.find(5_000 - count));
         assertEquals(count + 1, producers.activeProducers().size());
+        assertTrue(producers.mayBeRetryOfEvicted(firstBatch(4_999 - count)));
+        assertFalse(producers.mayBeRetryOfEvicted(firstBatch(5_000)));
     }
 
     @Test
     void ofASnapshotThatDoesNotFitTheLatestProducersAndOpenTransactionsAreKept() throws IOException {
-        assertRestoresTheLatest(ProducerSnapshot.encode(largeSnapshot()), CAPACITY * 3 / 2 - 2);
+        assertRestoresTheLatest(ProducerSnapshot.encode(largeSnapshot()), CAPACITY * 5 / 4 - 2);
     }
 
     @Test

@@ -6,20 +6,27 @@ import java.util.function.LongSupplier;
 /// The kinds of state that grow with the behaviour of clients. Each has a budget, and all share one metric,
 /// with the label `kind`.
 public enum ClientState {
-    PRODUCERS(8),
-    TRANSACTIONAL_IDS(12),
-    GROUPS(3),
-    GROUP_MEMBERS(16),
-    SHARE_STATES(16),
-    FETCH_SESSIONS(8),
-    SHARE_SESSIONS(8),
-    QUOTA_ENTITIES(32),
-    METRIC_SERIES(8);
+    PRODUCERS(8, 125),
+    TRANSACTIONAL_IDS(24, 100),
+    GROUPS(3, 106),
+    GROUP_MEMBERS(32, 100),
+    SHARE_STATES(32, 100),
+    FETCH_SESSIONS(8, 100),
+    SHARE_SESSIONS(8, 100),
+    QUOTA_ENTITIES(64, 100),
+    METRIC_SERIES(24, 100);
 
     private final int heapDivisor;
+    private final int maxPercent;
 
-    ClientState(int heapDivisor) {
+    ClientState(int heapDivisor, int maxPercent) {
         this.heapDivisor = heapDivisor;
+        this.maxPercent = maxPercent;
+    }
+
+    /// The budget with its reserve for known clients, in percent of the budget. All of them fit into the heap.
+    public int maxPercent() {
+        return maxPercent;
     }
 
     /// How much of a heap this kind may take.
