@@ -1,9 +1,7 @@
 package io.millrace.sim.cluster;
 
 import io.millrace.broker.BrokerContext;
-import io.millrace.config.ConfigValues;
 import io.millrace.config.HostPort;
-import io.millrace.config.LayeredServerConfig;
 import io.millrace.config.ServerSettings;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.DialingConnector;
@@ -14,7 +12,6 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerResponse;
-import io.millrace.metadata.controller.KafkaConfigSchema;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
 import io.millrace.metadata.image.ClusterImage;
@@ -38,7 +35,6 @@ import io.millrace.request.DiskUsage;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.NodeSettingsCheck;
 import io.millrace.request.login.DelegationTokenSecrets;
-import io.millrace.rpc.ClusterKey;
 import io.millrace.rpc.PeerIdentity;
 import io.millrace.rpc.PeerServer;
 import io.millrace.rpc.RemoteLeaderEndpoint;
@@ -48,11 +44,8 @@ import io.millrace.sim.SimCrash;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.HostProcess;
 import io.millrace.sim.host.SimVoterStorage;
-import io.millrace.sim.store.SimBucket;
 import io.millrace.sim.store.SimObjectStore;
-import io.millrace.sim.workload.Timers;
 import io.millrace.tiering.TieringRuntime;
-import io.millrace.tiering.access.TieringConfig;
 import io.millrace.wire.KafkaBatchCompressor;
 import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.KafkaBatchFilter;
@@ -64,7 +57,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -83,9 +75,6 @@ final class ClusterNode {
     /// The main log directory.
     static final Path DATA_DIR = Path.of("/data");
 
-    /// Members of share groups may have records for so short a time that many locks expire in a run.
-    private static final Map<String, String> SHORT_LOCKS = Map.of("group.share.min.record.lock.duration.ms", "1000");
-
     private static final long RETRY_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// Errors of a registration to retry: there was no controller, or the image of this node is older than its
@@ -95,53 +84,13 @@ final class ClusterNode {
 
     private final Host host;
     private final SplittableRandom random;
-    private final Settings settings;
+    private final NodeSettings settings;
     private final SimVoterStorage voterStorage = new SimVoterStorage();
     private String savedPeerAddresses;
     private @Nullable RunningProcess runningProcess;
 
-    /// The settings that all nodes of a cluster share.
-    ///
-    /// @param key    the shared secret with which nodes authenticate to each other
-    /// @param layers the server settings
-    /// @param loops  the number of event loops of each process
-    /// @param disks  the number of disks of each node, 1 or 2
-    /// @param timers after how long the coordinators let things expire
-    /// @param store  the object store; null for none
-    record Settings(
-            ClusterKey key,
-            LayeredServerConfig layers,
-            int loops,
-            int disks,
-            Timers timers,
-            @Nullable Store store) {
-
-        /// Nodes with one disk and no object store.
-        Settings(ClusterKey key, LayeredServerConfig layers, int loops) {
-            this(key, layers, loops, 1, Timers.LONG, null);
-        }
-
-        private KafkaConfigSchema configSchema() {
-            var known = new TreeMap<>(SHORT_LOCKS);
-            if (store != null) known.putAll(Store.SETTINGS);
-            return new KafkaConfigSchema(ConfigValues.of(known));
-        }
-
-        private List<Path> logDirs() {
-            return disks == 1 ? List.of(DATA_DIR) : List.of(DATA_DIR, Host.SECOND_DISK);
-        }
-    }
-
-    /// The object store of a cluster, and how its nodes use it.
-    record Store(SimBucket bucket, TieringConfig config) {
-
-        /// With these server settings, all topics are tiered.
-        static final Map<String, String> SETTINGS =
-                Map.of("object.store.url", "s3://simulated", "log.remote.storage.enable", "true");
-    }
-
     /// @param first the host of the first node, whose address the other nodes are configured with
-    ClusterNode(Host host, Host first, Settings settings, SplittableRandom random) {
+    ClusterNode(Host host, Host first, NodeSettings settings, SplittableRandom random) {
         this.host = host;
         this.random = random;
         this.settings = settings;

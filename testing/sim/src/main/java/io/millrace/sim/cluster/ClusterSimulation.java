@@ -112,7 +112,7 @@ public final class ClusterSimulation implements Simulation {
         if (hasRollbacks) serverSettings.putAll(DiskRollbacks.SETTINGS);
         var layers = LayeredServerConfig.of(serverSettings, new HostResources(1, 1 << 28, 1000, false, size));
         this.tiering = spec == null ? null : new TieringRun(spec, simulation, layers, size, random.split());
-        var settings = new ClusterNode.Settings(
+        var settings = new NodeSettings(
                 CLUSTER_KEY,
                 layers,
                 1 + random.nextInt(2),

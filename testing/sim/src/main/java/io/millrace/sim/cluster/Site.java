@@ -43,7 +43,7 @@ public final class Site {
         var spec = TieringSpec.draw(random);
         var all = new TreeMap<>(spec.settings());
         all.putAll(settings);
-        return new Site(simulation, size, loops, all, new ClusterNode.Store(new SimBucket(), spec.config()), random);
+        return new Site(simulation, size, loops, all, new NodeSettings.Store(new SimBucket(), spec.config()), random);
     }
 
     private Site(
@@ -51,13 +51,13 @@ public final class Site {
             int size,
             int loops,
             Map<String, String> settings,
-            ClusterNode.@Nullable Store store,
+            NodeSettings.@Nullable Store store,
             SplittableRandom random) {
         this.simulation = simulation;
         this.random = random;
         var all = new TreeMap<>(ClusterSimulation.SETTINGS);
         all.putAll(settings);
-        var shared = new ClusterNode.Settings(
+        var shared = new NodeSettings(
                 ClusterKey.parse("%064x".formatted(simulation.site())),
                 LayeredServerConfig.of(all, new HostResources(1, 1 << 28, 1000, false, size)),
                 loops,

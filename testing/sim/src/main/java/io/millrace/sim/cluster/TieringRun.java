@@ -35,8 +35,8 @@ final class TieringRun {
         bucket.addObserver(checker);
     }
 
-    ClusterNode.Store store() {
-        return new ClusterNode.Store(bucket, spec.config());
+    NodeSettings.Store store() {
+        return new NodeSettings.Store(bucket, spec.config());
     }
 
     TieringChecker checker() {

@@ -86,7 +86,7 @@ record TieringSpec(
     }
 
     private static Map<String, String> drawSettings(SplittableRandom random) {
-        var settings = new TreeMap<String, Object>(ClusterNode.Store.SETTINGS);
+        var settings = new TreeMap<String, Object>(NodeSettings.Store.SETTINGS);
         settings.put("log.roll.ms", random.nextInt(200, 2_000));
         settings.put("log.segment.delete.delay.ms", random.nextInt(1_000));
         settings.put("log.cleaner.min.cleanable.ratio", "0.01");

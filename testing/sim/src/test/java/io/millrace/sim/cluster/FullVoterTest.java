@@ -26,7 +26,7 @@ class FullVoterTest {
     private final ClusterNode member = new ClusterNode(
             host,
             host,
-            new ClusterNode.Settings(
+            new NodeSettings(
                     ClusterKey.random(new SecureRandom()),
                     LayeredServerConfig.of(Map.of(), new HostResources(1, 1 << 28, 1000, false, 1)),
                     1),

@@ -83,7 +83,7 @@ class LostQuorumTest {
     }
 
     private void startNodes() {
-        var settings = new ClusterNode.Settings(
+        var settings = new NodeSettings(
                 ClusterKey.random(new SecureRandom()),
                 LayeredServerConfig.of(Map.of(), new HostResources(1, 1 << 28, 1000, false, 3)),
                 1);

@@ -59,12 +59,11 @@ final class TestCluster {
     }
 
     /// Starts the nodes, and waits until all are voters.
-    TestCluster(int size, long seed, int disks, LayeredServerConfig layers, ClusterNode.@Nullable Store store) {
+    TestCluster(int size, long seed, int disks, LayeredServerConfig layers, NodeSettings.@Nullable Store store) {
         this.seed = seed;
         var random = new SplittableRandom(seed);
         simulation = new SimulationContext(random.split(), null);
-        var settings =
-                new ClusterNode.Settings(ClusterKey.random(new SecureRandom()), layers, 1, disks, Timers.LONG, store);
+        var settings = new NodeSettings(ClusterKey.random(new SecureRandom()), layers, 1, disks, Timers.LONG, store);
         var first = new Host(simulation, 1, random.split());
         for (int id = 1; id <= size; id++) {
             var host = id == 1 ? first : new Host(simulation, id, random.split());

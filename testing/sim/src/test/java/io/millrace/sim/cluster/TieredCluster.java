@@ -62,7 +62,7 @@ final class TieredCluster {
     /// @param faults from before the nodes start
     TieredCluster(long cacheBytes, Function<StoreRequest, StoreFault> faults) {
         this.faults = faults;
-        var settings = new TreeMap<>(ClusterNode.Store.SETTINGS);
+        var settings = new TreeMap<>(NodeSettings.Store.SETTINGS);
         settings.putAll(Map.of("log.roll.ms", "300", "log.local.retention.ms", "0", "replica.lag.time.max.ms", "1500"));
         var layers = TestCluster.settings(3, settings);
         var config = new TieringConfig(
@@ -77,7 +77,7 @@ final class TieredCluster {
             requests.add(request);
             return this.faults.apply(request);
         });
-        this.nodes = new TestCluster(3, 1, 1, layers, new ClusterNode.Store(bucket, config));
+        this.nodes = new TestCluster(3, 1, 1, layers, new NodeSettings.Store(bucket, config));
         var invariants = new InvariantChecker(nodes.nodes);
         invariants.setListener(checker);
         nodes.simulation.setObserver(invariants);
