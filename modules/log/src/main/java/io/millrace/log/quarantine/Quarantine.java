@@ -35,27 +35,27 @@ public final class Quarantine {
         this.ranges = ranges;
     }
 
-    /// Reads the file, if it is among `files`. Its backup counts instead if the file lacks a range.
-    /// The file has more ranges if an earlier release has added them.
+    /// Reads the file, if it is among `files`, and its backup. If they differ, [DisputedRanges] decides.
     public static Quarantine read(PartitionDir partitionDir, List<String> files) throws IOException {
         var path = partitionDir.file(FILE);
         var backup = ChecksummedCheckpointFile.readIfIntact(partitionDir.disk(), AtomicTextFile.backupOf(path), 2);
         var backedUp = parse(path, backup.orElse(List.of()));
+        List<OffsetRange> stored = List.of();
         try {
             List<String[]> entries =
                     files.contains(FILE) ? CheckpointFile.read(partitionDir.disk(), path, 2) : List.of();
-            var ranges = parse(path, entries);
-            if (ranges.containsAll(backedUp)) {
+            stored = parse(path, entries);
+            if (backup.isEmpty() || stored.equals(backedUp)) {
                 if (files.contains(FILE)) ChecksummedCheckpointFile.repairBackup(partitionDir.disk(), path, 2, entries);
-                return new Quarantine(partitionDir, ranges);
+                return new Quarantine(partitionDir, stored);
             }
         } catch (IOException e) {
             if (backup.isEmpty() || e instanceof TransientDiskException) throw e;
         }
-        LOG.warn("{} is missing, corrupt or out of date: it is restored from its backup", path);
-        var restored = new Quarantine(partitionDir, backedUp);
-        restored.write(new ArrayList<>(backedUp));
-        return restored;
+        LOG.warn("{} is missing, corrupt or differs from its backup: the ranges are checked against the log", path);
+        var repaired = new Quarantine(partitionDir, List.of());
+        repaired.write(new DisputedRanges(partitionDir, files).resolve(stored, backedUp));
+        return repaired;
     }
 
     private static List<OffsetRange> parse(Path path, List<String[]> entries) throws IOException {

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.CheckpointFile;
+import io.millrace.disk.ChecksummedCheckpointFile;
 import io.millrace.log.Log;
 import io.millrace.log.LogFixture;
 import io.millrace.logdir.LogFileNames;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Recovery of acknowledged records that are corrupt or missing.
@@ -174,6 +177,46 @@ class QuarantineTest {
         rig.close();
         rig.disk.delete(file);
         assertEquals(List.of(new OffsetRange(6, 8)), rig.open().quarantinedRanges());
+    }
+
+    /// Release 0.3 leaves the backup as it is when it clears a range.
+    @ParameterizedTest
+    @CsvSource({".backup, 0", ".backup, 2", "'', 2"})
+    void aClearedRangeDoesNotReturnWithAnEarlierFile(String suffix, int restoredBatches) throws IOException {
+        var log = openWithQuarantinedBatch();
+        var file = log.dir().resolve(Quarantine.FILE + suffix);
+        var earlier = AtomicTextFile.readBytes(rig.disk, file);
+        log.truncateTo(6);
+        for (int i = 0; i < restoredBatches; i++) log.append(LogFixture.batch(2, 50, i), 1);
+        rig.close();
+        AtomicTextFile.overwrite(rig.disk, file, earlier);
+        assertEquals(List.of(), rig.open().quarantinedRanges());
+        assertEquals(6 + 2L * restoredBatches, rig.log().endOffset());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "4 8", "7 8", "6 9"})
+    void aRangeWithoutRecordsSurvivesAFileThatLacksIt(String lines) throws IOException {
+        var file = openWithQuarantinedBatch().dir().resolve(Quarantine.FILE);
+        rig.close();
+        CheckpointFile.write(rig.disk, file, lines.lines().toList());
+        assertEquals(List.of(new OffsetRange(6, 8)), rig.open().quarantinedRanges());
+    }
+
+    @Test
+    void aRangeThatAnEarlierReleaseHasAddedIsKept() throws IOException {
+        var backup = openWithQuarantinedBatch().dir().resolve(Quarantine.FILE + ".backup");
+        rig.close();
+        ChecksummedCheckpointFile.replace(rig.disk, backup, List.of("2 4"));
+        assertEquals(List.of(new OffsetRange(6, 8)), rig.open().quarantinedRanges());
+    }
+
+    /// The batch with the offsets 6 and 7.
+    private Log openWithQuarantinedBatch() throws IOException {
+        var bytes = fill();
+        int size = bytes.length / BATCHES;
+        damage(bytes, 3 * size, 4 * size);
+        return rig.open();
     }
 
     @Test
