@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Damages every file that it finds in the directories of a node in four ways. It has no list of files, so a
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// them.
 @MillraceOnly("Kafka trusts its files")
 @Tag("full")
+@Timeout(30 * 60)
 class DamagedFilesScenario {
 
     private enum Damage {
@@ -52,6 +54,7 @@ class DamagedFilesScenario {
     private final Random random = new Random(seed);
     private final Set<Fault> tried = new HashSet<>();
     private Map<Path, byte[]> earlier = Map.of();
+    private Set<Path> originalFiles = Set.of();
 
     @Test
     @Tag("nightly")
@@ -116,6 +119,12 @@ class DamagedFilesScenario {
                 Map.of(
                         "log.dirs",
                         String.join(",", LOG_DIRS),
+                        "offsets.topic.num.partitions",
+                        "2",
+                        "transaction.state.log.num.partitions",
+                        "2",
+                        "share.coordinator.state.topic.num.partitions",
+                        "2",
                         "log.retention.check.interval.ms",
                         "500",
                         "log.cleaner.backoff.ms",
@@ -146,6 +155,7 @@ class DamagedFilesScenario {
     /// Injects a fault that was not tried yet into each unit. None is left if the result is empty.
     private List<Fault> damageNext(BrokerProcess node, Predicate<Path> mayDamage) throws IOException {
         var contents = contents(node);
+        if (originalFiles.isEmpty()) originalFiles = contents.keySet();
         var candidates = new ArrayList<Fault>();
         contents.forEach((file, bytes) -> {
             for (var damage : Damage.values()) {
@@ -167,17 +177,20 @@ class DamagedFilesScenario {
                     .toString()
                     .replace(".backup", "")
                     .replaceFirst("write-ahead.*", "write-ahead");
-            if (!byUnit.containsKey(unit) && tried.add(withoutRaftIndex(fault))) byUnit.put(unit, fault);
+            if (!byUnit.containsKey(unit) && tried.add(withoutNewNumbers(fault))) byUnit.put(unit, fault);
         }
         for (var fault : byUnit.values()) inject(fault);
-        System.out.printf("seed %d: %d faults in %d files so far%n", seed, tried.size(), contents.size());
+        System.out.printf(
+                "seed %d: %d faults in %d files so far, %d in this round%n",
+                seed, tried.size(), contents.size(), byUnit.size());
         return new ArrayList<>(byUnit.values());
     }
 
-    /// Each start gives the files of the metadata log new numbers.
-    private static Fault withoutRaftIndex(Fault fault) {
-        var path = fault.file().toString();
-        return path.contains("/metadata/") ? new Fault(Path.of(path.replaceAll("\\d", "")), fault.damage()) : fault;
+    /// Starts and repairs create files with new numbers. If each of them counted, the rounds would never end.
+    private Fault withoutNewNumbers(Fault fault) {
+        var file = fault.file();
+        if (originalFiles.contains(file) && !file.toString().contains("/metadata/")) return fault;
+        return new Fault(file.resolveSibling(String.valueOf(file.getFileName()).replaceAll("\\d", "")), fault.damage());
     }
 
     private void inject(Fault fault) throws IOException {
