@@ -32,6 +32,8 @@ public final class LogFileNames {
     public static final String SEGMENT_CHECKPOINT = "segment-checkpoint";
     /// How the name of an empty file begins. It ends with the topic id.
     public static final String TOPIC_ID_PREFIX = "topic-id.";
+    /// An empty file in a partition directory that was moved here from another log directory.
+    public static final String MOVE_FINISHED = "move-finished";
 
     private static final int OFFSET_DIGITS = 20;
 

@@ -141,7 +141,9 @@ final class PartitionLifecycle {
                 leadership.earlierRecords(),
                 loop);
         var placement = new LogDirectories.Placement(
-                leadership.state().hasLeader(), image.get().level().includes(ClusterLevel.LOG_DIRECTORIES));
+                leadership.state().hasLeader(),
+                image.get().level().includes(ClusterLevel.LOG_DIRECTORIES),
+                leadership.state().original().size() == 1);
         context.logDirectories().openLog(request, placement, opened -> {
             openingCount--;
             if (isDeleted(slot)) deleteLog(slot);

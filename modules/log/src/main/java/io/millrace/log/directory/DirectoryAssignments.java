@@ -1,8 +1,6 @@
 package io.millrace.log.directory;
 
-import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.CheckpointFile;
-import io.millrace.disk.ChecksummedCheckpointFile;
 import io.millrace.disk.Disk;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
@@ -25,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// Invariant: an assignment is on the disk before the partition has a directory there. So a partition without an
 /// assignment is in the main directory, or new.
 ///
-/// The file is a checkpoint file with checksums, and these lines:
+/// The [AssignmentsFile] has these lines:
 ///
 /// ```
 /// directory <directory id> <mount depth> <path, URL-encoded>
@@ -49,12 +47,11 @@ final class DirectoryAssignments {
     static final String FILE = "directory-assignments";
 
     static final String DIRECTORY = "directory";
+    static final String LAST_COMPLETE = "last-complete";
     private static final String REPLICA = "replica";
     private static final String LOST = "lost";
     private static final String TARGET = "target";
     private static final String REPLACED = "replaced";
-    private static final String LAST_COMPLETE = "last-complete";
-    private static final int FIELDS = 4;
 
     /// The assignment of one partition.
     ///
@@ -76,8 +73,8 @@ final class DirectoryAssignments {
         }
     }
 
-    private final Disk disk;
-    private final Path file;
+    /// Guarded by `writeLock`.
+    private final AssignmentsFile file;
 
     /// Guarded by this object's lock, as the other fields without a comment.
     private final Map<PartitionId, Assignment> assignments = new LinkedHashMap<>();
@@ -104,15 +101,14 @@ final class DirectoryAssignments {
     /// Guarded by `writeLock`.
     private long writtenVersion;
 
-    private DirectoryAssignments(Disk disk, Path file, DirectoryLocations locations) {
-        this.disk = disk;
+    private DirectoryAssignments(AssignmentsFile file, DirectoryLocations locations) {
         this.file = file;
         this.locations = locations;
     }
 
     /// Without any assignment, whatever is on the disk.
     static DirectoryAssignments empty(Disk disk, Path mainDir) {
-        return new DirectoryAssignments(disk, mainDir.resolve(FILE), new DirectoryLocations());
+        return new DirectoryAssignments(new AssignmentsFile(disk, mainDir.resolve(FILE)), new DirectoryLocations());
     }
 
     /// Reads the file in the main log directory, if there is one.
@@ -121,38 +117,30 @@ final class DirectoryAssignments {
     ///                     copy of a partition
     static DirectoryAssignments read(Disk disk, Path mainDir) throws IOException {
         var read = empty(disk, mainDir);
-        if (!disk.exists(read.file)) return read;
-        var entries = ChecksummedCheckpointFile.readIfIntact(disk, read.file, FIELDS);
-        if (entries.isEmpty()) {
-            entries = ChecksummedCheckpointFile.readIfIntact(disk, AtomicTextFile.backupOf(read.file), FIELDS);
-            read.version++;
-        }
-        if (entries.isEmpty())
-            throw new IOException(read.file + " is corrupt, and has no intact backup: restore it from a copy");
-        for (var fields : entries.get()) read.add(fields);
-        ChecksummedCheckpointFile.repairBackup(disk, read.file, FIELDS, entries.get());
+        for (var fields : read.file.read()) read.add(fields);
         return read;
     }
 
     private void add(String[] fields) throws IOException {
         try {
             var id = Uuid.fromString(fields[1]);
-            int number = Math.toIntExact(CheckpointFile.parseNumber(file, fields[2]));
+            int number = Math.toIntExact(CheckpointFile.parseNumber(file.path(), fields[2]));
             switch (fields[0]) {
                 case DIRECTORY -> locations.read(id, number, fields[3]);
                 case TARGET -> targets.put(new PartitionId(id, number), Uuid.fromString(fields[3]));
                 case REPLACED -> addReplaced(new PartitionId(id, number), Uuid.fromString(fields[3]));
                 case LAST_COMPLETE ->
                     lastComplete.put(
-                            new PartitionId(id, number), Math.toIntExact(CheckpointFile.parseNumber(file, fields[3])));
+                            new PartitionId(id, number),
+                            Math.toIntExact(CheckpointFile.parseNumber(file.path(), fields[3])));
                 case REPLICA, LOST ->
                     assignments.put(
                             new PartitionId(id, number),
                             new Assignment(Uuid.fromString(fields[3]), fields[0].equals(LOST)));
-                default -> throw new IOException("%s: unknown entry '%s'".formatted(file, fields[0]));
+                default -> throw new IOException("%s: unknown entry '%s'".formatted(file.path(), fields[0]));
             }
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new IOException("%s: malformed entry '%s'".formatted(file, String.join(" ", fields)), e);
+            throw new IOException("%s: malformed entry '%s'".formatted(file.path(), String.join(" ", fields)), e);
         }
     }
 
@@ -273,7 +261,7 @@ final class DirectoryAssignments {
 
     /// Tries the change on a copy that has only this partition.
     private boolean isChangedBy(PartitionId partition, Consumer<DirectoryAssignments> change) {
-        var copy = new DirectoryAssignments(disk, file, locations);
+        var copy = new DirectoryAssignments(file, locations);
         synchronized (this) {
             copy.addPartition(partition, this);
         }
@@ -283,7 +271,7 @@ final class DirectoryAssignments {
 
     /// Writes a copy with all pending commits, and makes them valid after that. Called with `writeLock`.
     private void writeCommits() {
-        var next = new DirectoryAssignments(disk, file, locations);
+        var next = new DirectoryAssignments(file, locations);
         List<Commit> written;
         long copiedVersion;
         synchronized (this) {
@@ -336,8 +324,7 @@ final class DirectoryAssignments {
     private long writeFile() throws IOException {
         var lines = new ArrayList<String>();
         long version = format(lines);
-        ChecksummedCheckpointFile.replace(disk, AtomicTextFile.backupOf(file), lines);
-        ChecksummedCheckpointFile.replace(disk, file, lines);
+        file.write(lines);
         return version;
     }
 

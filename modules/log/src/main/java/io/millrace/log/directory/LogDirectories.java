@@ -53,9 +53,8 @@ public final class LogDirectories implements AutoCloseable {
         this.newDirectories = List.copyOf(newDirectories);
         this.assignments = assignments;
         this.copies = new PartitionCopies(directories, assignments);
-        this.relocated = all().size() == 1 ? RelocatedPartitions.none() : RelocatedPartitions.in(all());
-        for (var directory : all())
-            directory.setDeletionListener(partition -> assignments.removeFrom(directory.directoryId(), partition));
+        this.relocated = RelocatedPartitions.in(all().size() == 1 ? List.of() : all(), copies);
+        for (var directory : all()) directory.setDeletionListener(partition -> copies.onDeleted(partition, directory));
     }
 
     /// A node with a single log directory.
@@ -72,8 +71,8 @@ public final class LogDirectories implements AutoCloseable {
     ///
     /// @param dirs         the main directory first; all different
     /// @param dependencies creates those of one directory, which owns them from then on
-    /// @throws IOException when the main directory cannot be used, when another one belongs to another node or
-    ///                     cannot be used the first time, or when it is unclear which copy of a partition is valid
+    /// @throws IOException when the main directory cannot be used, or when another one belongs to another node or
+    ///                     cannot be used the first time
     public static LogDirectories open(
             List<Path> dirs, NodeIdentity identity, Function<Path, LogDirDependencies> dependencies)
             throws IOException {
@@ -116,7 +115,8 @@ public final class LogDirectories implements AutoCloseable {
     ///                      directory may return
     /// @param mayBeAnywhere whether a new log may be in another directory than the main one: not while older
     ///                      releases, which have only that one, may use the data
-    public record Placement(boolean hasLeader, boolean mayBeAnywhere) {}
+    /// @param isOnlyReplica whether no other node could restore what an older copy of the log lacks
+    public record Placement(boolean hasLeader, boolean mayBeAnywhere, boolean isOnlyReplica) {}
 
     /// Opens and recovers the log of a partition in its directory, or creates it in the one with the most free
     /// space. Otherwise like [LogDirectory#openLog].
@@ -148,7 +148,7 @@ public final class LogDirectories implements AutoCloseable {
         if (assignment != null && assigned == null && !(assignment.isLost() && placement.hasLeader()))
             throw missing(assignments.locations().describe(assignment.directoryId()));
         var expected = assignment == null ? main() : assigned;
-        var relocatedTo = relocated.find(id.topicId(), request.name(), expected, copies.moveTarget(id));
+        var relocatedTo = relocated.find(id.topicId(), request.name(), expected, placement.isOnlyReplica());
         boolean isInMain = assignment == null
                 && (request.earlier() == EarlierRecords.EXPECTED || main().hasTraceOf(id.topicId(), request.name()));
         if (relocatedTo != null) assigned = relocatedTo;

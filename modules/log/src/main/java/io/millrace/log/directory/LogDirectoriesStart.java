@@ -125,7 +125,8 @@ final class LogDirectoriesStart {
         });
     }
 
-    /// The list of assignments was lost, or a directory was copied here together with its identity.
+    /// The list of assignments was lost or is older than the directory, or a directory was copied here together with
+    /// its identity. A partition that has a place already keeps it: [RelocatedPartitions] compares the copies.
     ///
     /// @return whether there is any partition
     private boolean adoptPartitions(LogDirectory directory) throws IOException {
@@ -133,19 +134,9 @@ final class LogDirectoriesStart {
         for (var stored : partitions) {
             var id = new PartitionId(stored.topicId(), stored.partition());
             var name = new PartitionName(stored.topic(), stored.partition());
-            var other = assignments.find(id);
-            if (other != null)
-                throw ambiguous(name, directory.dir(), assignments.locations().describe(other.directoryId()));
-            if (directories.main().hasTraceOf(stored.topicId(), name))
-                throw ambiguous(name, directory.dir(), directories.main().dir());
-            assignments.assign(id, new Assignment(directory.directoryId(), false));
+            if (assignments.find(id) == null && !directories.main().hasTraceOf(stored.topicId(), name))
+                assignments.assign(id, new Assignment(directory.directoryId(), false));
         }
         return !partitions.isEmpty();
-    }
-
-    private static IOException ambiguous(PartitionName partition, Path dir, Path other) {
-        return new ForeignLogDirException(
-                "partition %s is in %s and in %s, and nothing says which copy is valid: move the older one away"
-                        .formatted(partition, dir, other));
     }
 }

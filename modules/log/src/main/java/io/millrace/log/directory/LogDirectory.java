@@ -332,6 +332,10 @@ public final class LogDirectory implements AutoCloseable {
         return storedTopicId.isEmpty() || storedTopicId.get().equals(topicId);
     }
 
+    OffsetCheckpoints checkpoints() {
+        return checkpoints;
+    }
+
     /// The number of logs that are open or being opened.
     int logCount() {
         return registry.all().size();

@@ -2,14 +2,18 @@ package io.millrace.log.directory;
 
 import io.millrace.log.Log;
 import io.millrace.log.directory.DirectoryAssignments.Assignment;
+import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Decides which copy of a partition is valid when several log directories of a node have one: while the partition
 /// moves to another directory, and when a directory returns after its partitions were restored elsewhere. Safe to use
@@ -18,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// The valid copy is the one in the directory that [DirectoryAssignments] names, even while that cannot be used. It
 /// becomes another one only by [#replace], or when a lost partition is restored.
 public final class PartitionCopies {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionCopies.class);
 
     private final OpenLogDirectories directories;
     private final DirectoryAssignments assignments;
@@ -48,7 +54,21 @@ public final class PartitionCopies {
     /// directory of this one was missing. Other copies were put there by somebody, and may have the only records.
     public boolean wasReplaced(StoredPartition stored) {
         var directory = directories.find(stored.dir().getParent());
-        return directory != null && assignments.wasReplaced(id(stored), directory.directoryId());
+        return directory != null && wasReplaced(id(stored), directory);
+    }
+
+    boolean wasReplaced(PartitionId partition, LogDirectory directory) {
+        return assignments.wasReplaced(partition, directory.directoryId());
+    }
+
+    /// Whether a move to this directory is unfinished. A main directory in an earlier state does not know that a move
+    /// has ended, so the copy has a marker then. Blocks.
+    boolean isIncomplete(PartitionId partition, PartitionName name, LogDirectory directory) {
+        return directory == moveTarget(partition) && !directory.disk().exists(moveMarker(name, directory));
+    }
+
+    private static Path moveMarker(PartitionName name, LogDirectory directory) {
+        return directory.dir().resolve(name.directoryName()).resolve(LogFileNames.MOVE_FINISHED);
     }
 
     /// Whether the valid copy of a stored partition can be used. It cannot while its directory is missing or has
@@ -77,7 +97,13 @@ public final class PartitionCopies {
     public void open(LogRequest request, LogDirectory target, Consumer<LogOpenResult> whenDone) {
         var id = new PartitionId(request.topicId(), request.name().partition());
         assignments.setTarget(id, target.directoryId());
-        target.openLog(request, assignments::write, whenDone);
+        target.openLog(
+                request,
+                () -> {
+                    target.disk().delete(moveMarker(request.name(), target));
+                    assignments.write();
+                },
+                whenDone);
     }
 
     /// The partition is not to move any more, and its copy is still being opened.
@@ -119,7 +145,10 @@ public final class PartitionCopies {
         try {
             directories.main().runOnFileThread(() -> {
                 var failure = tryCommitMove(id, source, target);
-                if (failure == null) source.delete(id.topicId(), log.name().topic(), id.index());
+                if (failure == null) {
+                    markFinished(log.name(), target);
+                    source.delete(id.topicId(), log.name().topic(), id.index());
+                }
                 LogOpener.runOnLoop(loop, () -> whenDone.accept(failure));
             });
         } catch (RejectedExecutionException e) {
@@ -136,6 +165,28 @@ public final class PartitionCopies {
             return null;
         } catch (IOException e) {
             return e;
+        }
+    }
+
+    private static void markFinished(PartitionName name, LogDirectory target) {
+        var marker = moveMarker(name, target);
+        try {
+            target.disk().openToAppend(marker).close();
+            target.disk().syncDirectory(target.dir().resolve(name.directoryName()));
+        } catch (IOException e) {
+            LOG.warn("{} could not be created, so only the main directory knows of the move", marker, e);
+        }
+    }
+
+    /// A copy was deleted. Blocks if it was a replaced copy: in a snapshot of the main directory, the permission to
+    /// delete it would also apply to a later copy in the same place.
+    void onDeleted(PartitionId partition, LogDirectory directory) {
+        boolean wasReplaced = wasReplaced(partition, directory);
+        assignments.removeFrom(directory.directoryId(), partition);
+        try {
+            if (wasReplaced) assignments.write();
+        } catch (IOException e) {
+            LOG.warn("{} has the entry of a deleted copy until it is written again", DirectoryAssignments.FILE, e);
         }
     }
 

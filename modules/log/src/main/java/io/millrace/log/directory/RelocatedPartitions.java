@@ -3,8 +3,11 @@ package io.millrace.log.directory;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.InsertionOrdered;
+import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds partition directories that somebody moved to another log directory while the node was down. Safe to use from
-/// any thread.
+/// Finds partitions that are not where [DirectoryAssignments] expects them: somebody has moved them while the node was
+/// down, or a log directory has returned in an earlier state. Safe to use from any thread.
+///
+/// If a partition has other replicas, any copy will do: elections compare the logs of restarted nodes, and the leader
+/// supplies the rest. The only replica stays offline if it might continue an older copy.
 ///
 /// The names that the log directories had at the start tell which partitions may have been moved, so no other
 /// partition needs a disk access.
@@ -30,18 +36,16 @@ final class RelocatedPartitions {
     /// The log directories whose names could not be read yet, for a reason that passes. Guarded by this object's lock.
     private final List<LogDirectory> unread;
 
-    private RelocatedPartitions(List<LogDirectory> unread) {
-        this.unread = new ArrayList<>(unread);
-    }
+    private final PartitionCopies copies;
 
-    /// For a node with a single log directory.
-    static RelocatedPartitions none() {
-        return new RelocatedPartitions(List.of());
+    private RelocatedPartitions(List<LogDirectory> unread, PartitionCopies copies) {
+        this.unread = new ArrayList<>(unread);
+        this.copies = copies;
     }
 
     /// Reads the names in these directories. Blocks.
-    static RelocatedPartitions in(List<LogDirectory> directories) {
-        var relocated = new RelocatedPartitions(directories);
+    static RelocatedPartitions in(List<LogDirectory> directories, PartitionCopies copies) {
+        var relocated = new RelocatedPartitions(directories, copies);
         try {
             relocated.readNames();
         } catch (TransientDiskException e) {
@@ -76,21 +80,23 @@ final class RelocatedPartitions {
 
     /// The log directory that a partition was moved to. Blocks.
     ///
-    /// @param expected   where the partition was when it was last used; null if that directory is missing
-    /// @param moveTarget has an incomplete copy, if it is not null
+    /// @param expected where the partition was when it was last used; null if that directory is missing
     /// @return null if the partition was not moved
-    /// @throws IOException also when it is unclear which directory has the valid copy
+    /// @throws IOException also when it is unclear which directory has the valid copy of the only replica
     @Nullable
-    LogDirectory find(
-            Uuid topicId, PartitionName name, @Nullable LogDirectory expected, @Nullable LogDirectory moveTarget)
+    LogDirectory find(Uuid topicId, PartitionName name, @Nullable LogDirectory expected, boolean isOnlyReplica)
             throws IOException {
+        var id = new PartitionId(topicId, name.partition());
         var candidates = directoriesWith(name).stream()
-                .filter(directory -> directory != expected && directory != moveTarget)
+                .filter(directory -> directory != expected && !copies.isIncomplete(id, name, directory))
                 .toList();
         if (candidates.isEmpty()) return null;
         var origin = expected != null && expected.hasTraceOf(topicId, name) ? expected : null;
         // without the partition directory, the trace is only the last records, from the write-ahead log
-        if (origin != null && origin.disk().isDirectory(origin.dir().resolve(name.directoryName()))) return null;
+        if (origin != null && origin.disk().isDirectory(origin.dir().resolve(name.directoryName()))) {
+            if (isOnlyReplica) for (var other : candidates) requireNotBehind(id, name, origin, other);
+            return null;
+        }
         var found = new ArrayList<LogDirectory>();
         for (var candidate : candidates) if (candidate.hasTraceOf(topicId, name)) found.add(candidate);
         if (found.isEmpty()) return null;
@@ -98,12 +104,39 @@ final class RelocatedPartitions {
             throw new IOException(
                     "%s was moved to %s, but its last records are still in %s: stop the node and move it back"
                             .formatted(name, paths(found), origin.dir()));
-        if (found.size() > 1)
+        if (found.size() > 1 && isOnlyReplica)
             throw new IOException(
                     "%s is in %s, and nothing says which copy is valid: stop the node and move the older ones away"
                             .formatted(name, paths(found)));
-        LOG.info("{} was moved to {}", name, found.getFirst().dir());
-        return found.getFirst();
+        var latest = Collections.max(found, byProgress(name));
+        LOG.info("{} was moved to {}", name, latest.dir());
+        return latest;
+    }
+
+    /// The longer copy is not simply chosen, because each copy may have records that the other lacks.
+    private void requireNotBehind(PartitionId id, PartitionName name, LogDirectory expected, LogDirectory other)
+            throws IOException {
+        if (byProgress(name).compare(expected, other) >= 0
+                || copies.wasReplaced(id, other)
+                || !other.hasTraceOf(id.topicId(), name)) return;
+        throw new IOException(
+                "%s names %s, but %s looks newer: stop the node and move the copy that you do not want away"
+                        .formatted(DirectoryAssignments.FILE, describe(name, expected), describe(name, other)));
+    }
+
+    /// Of copies with the same end, the later start shows a deletion that the other copy has missed.
+    private static Comparator<LogDirectory> byProgress(PartitionName name) {
+        return Comparator.<LogDirectory>comparingLong(
+                        directory -> directory.checkpoints().durablePoint(name))
+                .thenComparingLong(directory -> directory.checkpoints().startOffset(name));
+    }
+
+    private static String describe(PartitionName name, LogDirectory directory) {
+        return "%s (start offset %d, end offset %d)"
+                .formatted(
+                        directory.dir().resolve(name.directoryName()),
+                        directory.checkpoints().startOffset(name),
+                        directory.checkpoints().durablePoint(name));
     }
 
     private static String paths(List<LogDirectory> directories) {

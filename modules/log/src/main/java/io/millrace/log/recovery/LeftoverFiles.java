@@ -47,6 +47,7 @@ final class LeftoverFiles {
                     && !name.equals(LogFileNames.DELETE_HORIZON_CHECKPOINT)
                     && !name.equals(LogFileNames.PARTITION_METADATA)
                     && !name.equals(LogFileNames.SEGMENT_CHECKPOINT)
+                    && !name.equals(LogFileNames.MOVE_FINISHED)
                     && !name.startsWith(LogFileNames.TOPIC_ID_PREFIX)
                     && !name.startsWith(Quarantine.FILE)
                     && !name.endsWith(LogFileNames.TRUNCATED_SUFFIX)

@@ -88,7 +88,7 @@ class LogDirectoriesTest {
                 LogRequest.EarlierRecords.POSSIBLE,
                 Runnable::run);
         var result = new AtomicReference<LogOpenResult>();
-        directories.openLog(request, new LogDirectories.Placement(hasLeader, mayBeAnywhere), result::set);
+        directories.openLog(request, new LogDirectories.Placement(hasLeader, mayBeAnywhere, true), result::set);
         return result.get();
     }
 
@@ -308,11 +308,12 @@ class LogDirectoriesTest {
         };
         var directory = LogDirectory.open(SECOND, identity, dependencies(busy));
         busy.isBusy = true;
-        var relocated = RelocatedPartitions.in(List.of(directory));
+        var relocated = RelocatedPartitions.in(
+                List.of(directory), LogDirectories.of(directory).copies());
         var name = new PartitionName(LogFixture.TOPIC, partition);
-        assertThrows(TransientDiskException.class, () -> relocated.find(LogFixture.TOPIC_ID, name, null, null));
+        assertThrows(TransientDiskException.class, () -> relocated.find(LogFixture.TOPIC_ID, name, null, true));
         busy.isBusy = false;
-        assertEquals(directory, relocated.find(LogFixture.TOPIC_ID, name, null, null));
+        assertEquals(directory, relocated.find(LogFixture.TOPIC_ID, name, null, true));
         assertEquals(LogDirStatus.WRITABLE, directory.status());
         directory.close();
     }
@@ -486,17 +487,24 @@ class LogDirectoriesTest {
     @Test
     void twoCopiesAreRefusedIfNothingSaysWhichIsValid() throws IOException {
         int partition = writeTo(SECOND, MAIN, SECOND);
-        disk(MAIN).delete(MAIN.resolve(DirectoryAssignments.FILE));
+        deleteAssignments();
         try (var directories = open(MAIN, SECOND)) {
             assertEquals(1, openLog(directories, partition).endOffset(), "without another copy, it is valid");
         }
-        disk(MAIN).delete(MAIN.resolve(DirectoryAssignments.FILE));
+        deleteAssignments();
         try (var directories = open(MAIN)) {
             openLog(directories, partition);
         }
-        var refused = assertThrows(ForeignLogDirException.class, () -> open(MAIN, SECOND));
-        var message = String.valueOf(refused.getMessage());
-        assertTrue(message.contains("orders-" + partition), message);
+        try (var directories = open(MAIN, SECOND)) {
+            var refused = assertInstanceOf(LogOpenResult.Failed.class, openLog(directories, partition, true, true));
+            var message = String.valueOf(refused.cause().getMessage());
+            assertTrue(message.contains("/second/orders-" + partition), message);
+        }
+    }
+
+    private void deleteAssignments() throws IOException {
+        disk(MAIN).delete(MAIN.resolve(DirectoryAssignments.FILE));
+        disk(MAIN).delete(MAIN.resolve(DirectoryAssignments.FILE + ".backup"));
     }
 
     @Test

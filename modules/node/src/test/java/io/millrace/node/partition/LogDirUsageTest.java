@@ -48,7 +48,7 @@ class LogDirUsageTest {
                 LogConfig.from(ConfigValues.EMPTY),
                 LogRequest.EarlierRecords.POSSIBLE,
                 Runnable::run);
-        directories.openLog(request, new LogDirectories.Placement(true, true), outcome::add);
+        directories.openLog(request, new LogDirectories.Placement(true, true, false), outcome::add);
         assertInstanceOf(LogOpenResult.Ready.class, outcome.take());
     }
 

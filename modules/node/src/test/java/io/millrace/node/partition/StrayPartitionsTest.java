@@ -181,7 +181,7 @@ class StrayPartitionsTest {
                 LogConfig.from(ConfigValues.EMPTY),
                 LogRequest.EarlierRecords.POSSIBLE,
                 Runnable::run);
-        directories.openLog(request, new LogDirectories.Placement(true, true), outcome::add);
+        directories.openLog(request, new LogDirectories.Placement(true, true, false), outcome::add);
         assertInstanceOf(LogOpenResult.Ready.class, outcome.take());
     }
 
