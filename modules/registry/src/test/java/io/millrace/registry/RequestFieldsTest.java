@@ -35,6 +35,21 @@ class RequestFieldsTest {
         assertEquals(0, send(method, target, body));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'metadata':{'tags':{'A.b':'PII'}}
+            'metadata':{'tags':['PII'],'properties':'x','sensitive':1}
+            'ruleSet':{'domainRules':[{'name':'r','mode':'X','type':1,'disabled':false},7],'migrationRules':1}
+            'ruleSet':{'domainRules':[{'name':'r','disabled':true},{'name':'r','disabled':false}]}
+            """)
+    void metadataAndRulesAreStoredAsTheyAreWritten(String member) {
+        client.register("a", "\"int\"");
+        assertEquals(0, send("POST", "/subjects/a/versions", "{" + member + "}"));
+        String stored = client.get("/subjects/a/versions/2");
+        assertTrue(stored.contains(member.replace('\'', '"')), stored);
+        assertEquals("[]", client.get("/schemas?ruleType=CEL"));
+    }
+
     @Test
     void settingsThatOnlyClientsUseAreKept() {
         assertEquals(0, send("PUT", "/config/a", "{'validateRules':true,'aliasForDeks':'b'}"));
@@ -46,9 +61,6 @@ class RequestFieldsTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             42203 | PUT    | /config                         | {'compatibilityPolicy':'BOGUS'}
             42204 | PUT    | /mode                           | {'mode':'FORWARD'}
-            400   | POST   | /subjects/a/versions            | {'metadata':{'tags':{'A.b':'PII'}}}
-            400   | POST   | /subjects/a/versions            | {'ruleSet':{'domainRules':[{'name':'r','mode':'X'}]}}
-            400   | POST   | /subjects/a/versions            | {'ruleSet':{'domainRules':[{'name':'r'},{'name':'r'}]}}
             400   | POST   | /subjects/a/versions            | {'schemaTagsToAdd':[{'tags':['PII']}]}
             400   | DELETE | /subjects/a?dryRun              | ``
             400   | DELETE | /subjects/a?permanent=yes       | ``

@@ -107,6 +107,7 @@ final class AvroEncoder {
         if (value instanceof JsonObject(var members) && members.size() == 1) {
             for (var type : types) {
                 var named = members.get(type.getFullName());
+                if (named instanceof JsonString(var text) && isDecimalBytes(type, text)) return text(type, text);
                 if (named != null) return convert(type, named);
             }
         }
@@ -151,12 +152,19 @@ final class AvroEncoder {
     private static boolean isTextForPeople(Schema schema, String text) {
         var type = schema.getLogicalType();
         if (type == null || text.chars().anyMatch(Character::isISOControl)) return false;
-        if (!(type instanceof LogicalTypes.Decimal decimal))
+        if (!(type instanceof LogicalTypes.Decimal))
             return type.getName().equals("big-decimal") || type.getName().equals("duration");
-        return text.isEmpty()
-                || text.length() > decimal.getPrecision()
-                || NUMBER_TEXT.matcher(text).matches()
-                || new BigDecimal(new BigInteger(text.getBytes(ISO_8859_1))).precision() > decimal.getPrecision();
+        return NUMBER_TEXT.matcher(text).matches() || !isDecimalBytes(schema, text);
+    }
+
+    /// Whether Avro's own JSON can have this text for a decimal. If a value also names its type, it is such JSON.
+    private static boolean isDecimalBytes(Schema schema, String text) {
+        return schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
+                && !text.isEmpty()
+                && text.length() <= decimal.getPrecision()
+                && isBytes(new JsonString(text))
+                && (schema.getType() == Schema.Type.BYTES || text.length() == schema.getFixedSize())
+                && new BigDecimal(new BigInteger(text.getBytes(ISO_8859_1))).precision() <= decimal.getPrecision();
     }
 
     /// Whether a value that [#fits] is also what the logical type describes. A union prefers such a type.

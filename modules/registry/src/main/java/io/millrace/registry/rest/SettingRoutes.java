@@ -27,8 +27,8 @@ final class SettingRoutes {
         return List.of(
                 Route.of("GET", "config", this::getConfig),
                 Route.of("GET", "config/{subject}", this::getConfig),
-                Route.of("PUT", "config", RegistryConfig::ofRequest, this::putConfig),
-                Route.of("PUT", "config/{subject}", RegistryConfig::ofRequest, this::putConfig),
+                Route.of("PUT", "config", RegistryConfig::of, this::putConfig),
+                Route.of("PUT", "config/{subject}", RegistryConfig::of, this::putConfig),
                 Route.of("DELETE", "config", this::deleteConfig),
                 Route.of("DELETE", "config/{subject}", this::deleteConfig),
                 Route.of("GET", "mode", this::getMode),

@@ -40,18 +40,7 @@ public record RegistryConfig(JsonObject fields) {
             .put(LEVEL, CompatibilityLevel.BACKWARD.name())
             .build());
 
-    /// The settings in a request; other members are left out.
-    ///
-    /// @throws IllegalArgumentException if a setting has the wrong type
-    public static RegistryConfig ofRequest(JsonObject request) {
-        for (var kind : List.of("default", "override")) {
-            RequestFields.checkMetadata(request.object(kind + "Metadata"));
-            RequestFields.checkRuleSet(request.object(kind + "RuleSet"));
-        }
-        return of(request);
-    }
-
-    /// The settings in a stored record; other members are left out.
+    /// The settings in a request or a stored record; other members are left out.
     ///
     /// @throws IllegalArgumentException if a setting has the wrong type
     public static RegistryConfig of(JsonObject object) {

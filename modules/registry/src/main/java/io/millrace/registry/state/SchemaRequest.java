@@ -42,8 +42,6 @@ public record SchemaRequest(SchemaContent content, int version, int id, TagChang
                     + "{\"schema\": \"{\\\"type\\\": ...}\"}. "
                     + "For a file: millrace schema register SUBJECT FILE, or millrace schema check SUBJECT FILE");
         }
-        RequestFields.checkMetadata(request.object("metadata"));
-        RequestFields.checkRuleSet(request.object("ruleSet"));
         String text = request.string("schema");
         String type = request.string("schemaType");
         Integer version = request.integer("version");

@@ -251,6 +251,7 @@ class AvroSchemaTest {
     {"type":"bytes","logicalType":"big-decimal"} | "9.90" | big-decimal
     ["null",{"type":"bytes","logicalType":"decimal","precision":20,"scale":2}] | "9.90" | without quotes
     ["null",{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}] | "9 EUR" | without quotes
+    ["null",{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}] | {"bytes":"9.90"} | without quotes
     "float" | 1e60 | float
     """)
     void whatWouldChangeItsMeaningIsRefused(String schema, String json, String reason) {
@@ -297,6 +298,7 @@ class AvroSchemaTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
     ["null",{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}] | {"bytes":"\\u0003Þ"} | 020403de
     ["null",{"type":"bytes","logicalType":"decimal","precision":6,"scale":2}] | {"bytes":"2"} | 020232
+    ["null",{"type":"bytes","logicalType":"decimal","precision":7,"scale":2}] | {"bytes":"123"} | 0206313233
     [{"type":"bytes","logicalType":"decimal","precision":6,"scale":2},"string"] | "A" | 020241
     {"type":"fixed","name":"F","size":2,"logicalType":"decimal","precision":4} | "ÿþ" | fffe
     {"type":"string","logicalType":"uuid"} | "no" | 046e6f
