@@ -36,7 +36,7 @@ public final class SaslSettings {
 
     public static final ConfigKey<Duration> JWKS_REFRESH = ConfigKey.ofMillis(
                     "sasl.oauthbearer.jwks.endpoint.refresh.ms", Duration.ofHours(1))
-            .doc("How often these keys are read again. An unknown key is looked for sooner.");
+            .doc("How often these keys are read again, in steps of 10 s. An unknown key is looked for sooner.");
 
     public static final ConfigKey<String> TOKEN_ISSUER =
             ConfigKey.ofString("sasl.oauthbearer.expected.issuer", "").doc("The issuer (`iss`) that tokens must have.");

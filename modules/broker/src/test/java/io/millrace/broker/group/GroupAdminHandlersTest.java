@@ -4,10 +4,14 @@ import static io.millrace.broker.TestRequests.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.broker.ImmediateLoop;
 import io.millrace.broker.MemoryLog;
 import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.metadata.controller.NodeCommand.ActivateNode;
+import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Endpoint;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
@@ -29,6 +33,8 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class GroupAdminHandlersTest {
 
@@ -190,6 +196,29 @@ class GroupAdminHandlersTest {
         var config = quorum.image().config(ConfigResource.topic("__transaction_state"));
         assertEquals("compact", config.get("cleanup.policy"));
         assertEquals("1", config.get("min.insync.replicas"), "there is one node");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"transaction.state.log, __transaction_state", "share.coordinator.state.topic, __share_group_state"})
+    void aStateTopicHasTheSettingsOfTheServer(String prefix, String topic) throws IOException {
+        var quorum = MemoryLog.quorum();
+        var loop = new ImmediateLoop();
+        for (int id = 8; id <= 9; id++) {
+            var uuid = new Uuid(id, id);
+            var endpoints = List.of(new Endpoint("PLAINTEXT", "node-" + id, 9092, "PLAINTEXT"));
+            var _ = quorum.submit(new RegisterNode(id, uuid, uuid, "", endpoints, true), loop)
+                    .value();
+            var _ = quorum.submit(new ActivateNode(id, uuid), loop).value();
+        }
+        var shard = TestRequests.shard(quorum.image());
+        var server = TestRequests.configs(
+                Map.of(prefix + ".num.partitions", "5", prefix + ".replication.factor", "2", prefix + ".min.isr", "1"));
+        new AutoTopicCreator(quorum, new Shards(List.of(shard)), server, Uuid::randomUuid).createInternal(shard, topic);
+
+        var partitions = quorum.image().topic(topic).orElseThrow().partitions();
+        assertEquals(5, partitions.size());
+        assertEquals(2, partitions.getFirst().replicas().size());
+        assertEquals("1", quorum.image().config(ConfigResource.topic(topic)).get("min.insync.replicas"));
     }
 
     @Test

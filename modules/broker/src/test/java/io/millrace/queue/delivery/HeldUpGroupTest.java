@@ -45,6 +45,22 @@ class HeldUpGroupTest extends DeliveryNodeTest {
     }
 
     @Test
+    void pausesGrowUpToTheLongestOfTheGroup() {
+        set("share.retry.backoff.ms", "1000");
+        set("share.retry.backoff.max.ms", "1500");
+        append(1);
+        a.fetch(0);
+        for (int pauseMs : List.of(1_000, 1_500, 1_500)) {
+            a.acknowledge(0, 0, RELEASE);
+            var waiting = a.send(a.request().setMaxWaitMs(20_000));
+            fixture.advanceTime(pauseMs - 1);
+            assertFalse(waiting.isDone());
+            fixture.advanceTime(1);
+            assertEquals(1, ShareMember.acquired(waiting).size());
+        }
+    }
+
+    @Test
     void aPauseOutlastsTheLastMemberAndTheLeader() {
         set("share.retry.backoff.ms", "600000");
         append(1);

@@ -38,7 +38,7 @@ public final class ObjectStoreSetup {
                 generation));
     }
 
-    private static TieringConfig config(ConfigValues settings) {
+    static TieringConfig config(ConfigValues settings) {
         return new TieringConfig(
                 settings.get(ObjectStoreSettings.MAX_LOSS),
                 settings.get(ObjectStoreSettings.DELETE_DELAY),

@@ -100,7 +100,8 @@ public final class PublishedKeys {
         });
     }
 
-    private void check(SavedKeys saved, Executor reader) {
+    /// Runs once in each [#CHECK_INTERVAL].
+    void check(SavedKeys saved, Executor reader) {
         checksSinceRefresh++;
         areRecent = false;
         boolean isNecessary = isRefreshRequested || checksSinceRefresh >= refreshChecks;

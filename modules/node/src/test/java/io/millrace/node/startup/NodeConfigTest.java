@@ -8,6 +8,7 @@ import io.millrace.config.ConfigKey;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.StartupConfigReader;
 import io.millrace.rpc.ClusterKey;
+import io.millrace.tiering.access.TieringConfig;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeConfigTest {
 
@@ -42,15 +45,40 @@ class NodeConfigTest {
     void slowSettingsReachTheirCoordinators() {
         var config = NodeConfig.of(Map.of(
                 "offsets.retention.minutes", "2",
+                "offsets.retention.check.interval.ms", "10",
                 "offsets.commit.timeout.ms", "11",
                 "transactional.id.expiration.ms", "12",
                 "share.coordinator.write.timeout.ms", "13",
                 "share.coordinator.snapshot.update.records.per.snapshot", "14"));
         assertEquals(120_000, config.groupConfig().retention().offsetsMs());
+        assertEquals(10, config.groupConfig().retention().checkEveryMs());
         assertEquals(11, config.groupConfig().commitTimeoutMs());
         assertEquals(12, config.transactionConfig().expireAfterMs());
         assertEquals(13, config.shareConfig().commitTimeoutMs());
         assertEquals(14, config.shareConfig().updatesPerSnapshot());
+    }
+
+    @Test
+    void theNumberOfFileThreadsIsTheSetting() {
+        assertEquals(11, NodeConfig.of(Map.of("num.io.threads", "11")).fileThreads());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 200", "3000, 3000", "90000, 60000"})
+    void theElectionTimeoutIsTheSettingWithinItsRange(String setting, long timeoutMs) {
+        var config = NodeConfig.of(Map.of("controller.quorum.election.timeout.ms", setting));
+        assertEquals(timeoutMs, ServerSettings.electionTimeout(config.values()).toMillis());
+    }
+
+    @Test
+    void theLimitsOfTheObjectStoreAreTheSettings() {
+        var config = NodeConfig.of(Map.of(
+                "object.store.cache.bytes", "20000000",
+                "remote.log.manager.copy.max.bytes.per.second", "11",
+                "remote.log.manager.fetch.max.bytes.per.second", "12"));
+        assertEquals(
+                new TieringConfig.Limits(20_000_000, 11, 12),
+                ObjectStoreSetup.config(config.values()).limits());
     }
 
     @Test

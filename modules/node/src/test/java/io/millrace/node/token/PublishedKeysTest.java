@@ -5,12 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.model.UserText;
+import io.millrace.node.listener.ListenerLogins;
+import io.millrace.node.startup.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,5 +85,23 @@ class PublishedKeysTest {
         assertEquals(1, start(source).current().size());
         Files.delete(source);
         assertEquals(1, start(source).current().size());
+    }
+
+    @Test
+    void theKeysAreReadAgainAsOftenAsTheSettingSays() throws Exception {
+        var settings = ConfigValues.of(Map.of(
+                "sasl.enabled.mechanisms", "OAUTHBEARER",
+                "sasl.oauthbearer.expected.issuer", "issuer",
+                "sasl.oauthbearer.expected.audience", "audience",
+                "sasl.oauthbearer.jwks.endpoint.url", source.toUri().toString(),
+                "sasl.oauthbearer.jwks.endpoint.refresh.ms", "30000"));
+        var keys = Objects.requireNonNull(
+                ListenerLogins.read(settings, "CLIENTS", new SystemClock()).keys());
+        var readAtSeconds = new ArrayList<Integer>();
+        for (int seconds = 10; seconds <= 70; seconds += 10) {
+            keys.check(saved, Runnable::run);
+            if (keys.areRecent()) readAtSeconds.add(seconds);
+        }
+        assertEquals(List.of(30, 60), readAtSeconds);
     }
 }

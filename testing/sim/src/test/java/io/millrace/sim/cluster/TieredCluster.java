@@ -61,6 +61,10 @@ final class TieredCluster {
 
     /// @param faults from before the nodes start
     TieredCluster(long cacheBytes, Function<StoreRequest, StoreFault> faults) {
+        this(new TieringConfig.Limits(cacheBytes, Long.MAX_VALUE, Long.MAX_VALUE), faults);
+    }
+
+    TieredCluster(TieringConfig.Limits limits, Function<StoreRequest, StoreFault> faults) {
         this.faults = faults;
         var settings = new TreeMap<>(NodeSettings.Store.SETTINGS);
         settings.putAll(Map.of("log.roll.ms", "300", "log.local.retention.ms", "0", "replica.lag.time.max.ms", "1500"));
@@ -69,7 +73,7 @@ final class TieredCluster {
                 Duration.ofSeconds(2),
                 Duration.ofMillis(100),
                 false,
-                new TieringConfig.Limits(cacheBytes, Long.MAX_VALUE, Long.MAX_VALUE),
+                limits,
                 new TieringConfig.Sizes(2 * CHUNK_BYTES, CHUNK_BYTES, 3));
         this.checker = new TieringChecker(bucket, layers);
         bucket.addObserver(checker);

@@ -21,6 +21,7 @@ import io.millrace.model.record.TransactionMarker;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.store.StoreRequest;
 import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.TieringConfig;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +62,20 @@ class TieredReadTest {
         var limited = fetchSizes(cluster.client.request(5, topics).setMaxBytes(400));
         int total = limited.stream().mapToInt(Integer::intValue).sum();
         assertTrue(total > 0 && total <= 400, limited::toString);
+    }
+
+    @Test
+    void uploadsAndDownloadsKeepToTheirRates() {
+        cluster = new TieredCluster(new TieringConfig.Limits(100_000, 400, 600), _ -> StoreFault.NONE);
+        cluster.createTopic(TOPIC);
+        long startNs = cluster.nodes.simulation.eventQueue().nowNs();
+        cluster.write(TOPIC, 40); // of more than 120 bytes each
+        cluster.awaitCold(TOPIC);
+        long uploadedNs = cluster.nodes.simulation.eventQueue().nowNs();
+        assertTrue(uploadedNs - startNs > 12e9);
+
+        assertEquals(40, cluster.client.readAll(TOPIC, 0).size());
+        assertTrue(cluster.nodes.simulation.eventQueue().nowNs() - uploadedNs > 8e9);
     }
 
     private List<Integer> fetchSizes(FetchRequestData request) {

@@ -2,11 +2,13 @@ package io.millrace.coordinator.group.streams;
 
 import static io.millrace.coordinator.group.GroupStateMachineHost.GROUP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigValues;
+import io.millrace.config.StreamsGroupConfig;
 import io.millrace.coordinator.group.GroupStateMachineHost;
 import io.millrace.coordinator.group.TestClusterView;
 import io.millrace.coordinator.group.state.GroupCommand;
@@ -425,6 +427,29 @@ class StreamsGroupRulesTest {
         host.log.addAll(kept.reversed());
         failOver();
         assertEquals(before, host.call(token -> new DescribeStreams(token, GROUP)));
+    }
+
+    @Test
+    void withoutOffloadingAMediumAssignmentIsComputedAtOnce() {
+        configure("assignor.offload.enable", "false");
+        resize(2_000);
+        settle(a);
+        assertEquals(2_000, a.owned.active().size());
+    }
+
+    @Test
+    void aMemberLearnsThatItLacksTheTagsForStandbyTasks() {
+        configure("rack.aware.assignment.tags", "zone");
+        assertEquals(List.of(StreamsStatus.Code.MISSING_CLIENT_TAGS), a.statuses());
+    }
+
+    @Test
+    void aGroupCanHaveItsOwnTagsAndOffloading() {
+        var own = new StreamsGroupConfig(
+                ConfigValues.of(Map.of()),
+                Map.of("streams.assignor.offload.enable", "false", "streams.rack.aware.assignment.tags", "zone,host"));
+        assertFalse(own.offloadsAssignor());
+        assertEquals(List.of("zone", "host"), own.rackTags());
     }
 
     private static void settle(StreamThread... threads) {
