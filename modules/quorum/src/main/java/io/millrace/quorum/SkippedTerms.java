@@ -1,5 +1,7 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.controller.SkippedEpochs;
+
 /// Keeps a quorum that starts without some voters from using terms, epochs and ids again.
 ///
 /// If one of its voters has an older disk, an absent voter may have committed entries that the others lack. Nothing
@@ -10,18 +12,12 @@ public final class SkippedTerms {
     /// Elections alone do not leave so many terms without an entry.
     private static final int MIN_GAP = 100;
 
-    /// 2026-01-01 on the wall clock.
-    private static final long ORIGIN_MS = 1_767_225_600_000L;
-
-    /// Terms and epochs have 31 bits in Kafka's protocol, however wrong a clock is.
-    private static final int MAX_CLOCK_TERM = 1 << 30;
-
     private SkippedTerms() {}
 
     /// The term to skip to. It follows the wall clock, because another majority may have skipped from the same
     /// term earlier.
     public static long after(long term, long wallMs) {
-        return Math.max(term + MIN_GAP, Math.min((wallMs - ORIGIN_MS) / 1_000, MAX_CLOCK_TERM));
+        return Math.max(term + MIN_GAP, SkippedEpochs.clockSeconds(wallMs));
     }
 
     /// Whether terms were skipped between the last entry of a log and `term`.

@@ -39,7 +39,7 @@ final class ClusterRules {
         return new ControllerResult(List.of(new ClusterCreated(command.clusterId()), level), new Done());
     }
 
-    static ControllerResult allocateProducerIds(ClusterImage image, AllocateProducerIds command) {
+    static ControllerResult allocateProducerIds(ClusterImage image, AllocateProducerIds command, long nowMs) {
         if (image.node(command.node()).isEmpty())
             return ControllerResult.responseOnly(NodeRules.notRegisteredError(command.node()));
         long first = image.properties().nextProducerId();
@@ -48,6 +48,11 @@ final class ClusterRules {
             if (first > 0) records.add(new SharedProducerIdsUsed(first));
             // added, so that the gap which a recovered quorum has skipped is also skipped in the cluster's own range
             first += ProducerIdRanges.firstId(image.clusterId());
+        }
+        // no other voter would notice that the disk of the only voter has gone back in time
+        if (image.properties().voters().size() == 1 && !ProducerIdRanges.isShared(first)) {
+            long elapsedIds = (long) SkippedEpochs.clockSeconds(nowMs) * PRODUCER_IDS_PER_BLOCK;
+            first = Math.max(first, ProducerIdRanges.idAt(image.clusterId(), elapsedIds));
         }
         if (first > Long.MAX_VALUE - PRODUCER_IDS_PER_BLOCK)
             return ControllerResult.responseOnly(new Refused(

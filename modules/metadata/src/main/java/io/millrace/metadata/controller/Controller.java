@@ -59,7 +59,7 @@ public final class Controller {
     public ControllerResult decide(ClusterImage image, ControllerCommand command, long nowMs) {
         return switch (command) {
             case CreateCluster create -> ClusterRules.create(image, create);
-            case AllocateProducerIds allocate -> ClusterRules.allocateProducerIds(image, allocate);
+            case AllocateProducerIds allocate -> ClusterRules.allocateProducerIds(image, allocate, nowMs);
             case SetVoters set -> ClusterRules.setVoters(image, set);
             case UpdateFeatures update -> FeatureRules.update(image, update);
             case AlterScramCredentials alter -> ScramCredentialRules.alter(image, alter);
@@ -85,7 +85,7 @@ public final class Controller {
             case ReportLostReplicas report -> LostReplicas.report(image, report);
             case ReportReturnedReplicas report -> LostReplicas.restore(image, report);
             case RequestComparison request -> ReplicaComparisonRules.request(image, request);
-            case ElectByLogs elect -> ReplicaComparisonRules.elect(image, elect);
+            case ElectByLogs elect -> ReplicaComparisonRules.elect(image, elect, nowMs);
             case ElectLeaders elect -> LeaderElections.elect(image, elect);
             case ReassignPartitions reassign ->
                 BalancingMoves.keepFactors(image, ReassignmentRules.reassign(image, reassign));

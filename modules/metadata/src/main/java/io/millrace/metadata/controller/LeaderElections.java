@@ -142,7 +142,8 @@ public final class LeaderElections {
             return new ElectedLeader(
                     partition,
                     Errors.ELECTION_NOT_NEEDED,
-                    "The partition gets a leader as soon as its logs are compared; see election.restart.wait.ms");
+                    "The partition gets a leader as soon as its logs are compared; see election.restart.wait.ms."
+                            + " If a node cannot open its log, stop that node");
         var next = switch (kind) {
             case PREFERRED -> electPreferred(state, withSpace, reports);
             case UNCLEAN -> electUnclean(topic, state, reports);

@@ -86,7 +86,8 @@ public sealed interface ReplicaCommand extends ControllerCommand {
         }
     }
 
-    /// @param leaderEpoch in which the leader lacks records; nothing changes in another epoch
+    /// @param leaderEpoch in which the leader lacks records; nothing changes if that epoch has ended. An epoch
+    ///     that has not begun is of metadata that the quorum has lost: the partition only skips past it
     record DisputedEpoch(PartitionId partition, int leaderEpoch) {}
 
     /// Applies the results of [ReplicaComparison]s. Response: [ControllerResponse.IsrAltered], one item per partition.

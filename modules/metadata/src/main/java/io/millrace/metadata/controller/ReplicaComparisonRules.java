@@ -20,16 +20,19 @@ final class ReplicaComparisonRules {
             return ControllerResult.refused(Errors.UNSUPPORTED_VERSION, "logs are compared after `cluster upgrade`");
         var isrRules = new LeaderAndIsrRules(image);
         var decisions = new PartitionDecisions(image);
-        for (var disputed : new LinkedHashSet<>(command.partitions()))
-            decisions.add(
-                    disputed.partition(),
-                    (topic, state) -> state.leaderEpoch() == disputed.leaderEpoch()
-                            ? new Decision(Errors.NONE, isrRules.withUnverified(topic, state, state.replicas()))
-                            : new Decision(Errors.FENCED_LEADER_EPOCH, state));
+        for (var disputed : new LinkedHashSet<>(command.partitions())) {
+            int epoch = disputed.leaderEpoch();
+            decisions.add(disputed.partition(), (topic, state) -> {
+                if (epoch < state.leaderEpoch()) return new Decision(Errors.FENCED_LEADER_EPOCH, state);
+                if (epoch > state.leaderEpoch())
+                    return new Decision(Errors.NONE, SkippedEpochs.skip(state.inEpoch(epoch), 0));
+                return new Decision(Errors.NONE, isrRules.withUnverified(topic, state, state.replicas()));
+            });
+        }
         return decisions.result();
     }
 
-    static ControllerResult elect(ClusterImage image, ElectByLogs command) {
+    static ControllerResult elect(ClusterImage image, ElectByLogs command, long nowMs) {
         var isrRules = new LeaderAndIsrRules(image);
         var decisions = new PartitionDecisions(image);
         for (var result : command.partitions()) {
@@ -39,7 +42,13 @@ final class ReplicaComparisonRules {
                 if (result.leader() != PartitionState.NO_LEADER
                         && !isrRules.eligibility().isLive(result.leader()))
                     return new Decision(Errors.INELIGIBLE_REPLICA, state);
-                return new Decision(Errors.NONE, isrRules.withComparedLogs(topic, state, result));
+                var next = isrRules.withComparedLogs(topic, state, result);
+                // if the only voter has an older disk, an absent replica knows later epochs
+                boolean mayReuseEpochs = image.properties().voters().size() == 1
+                        && !next.verification().uncompared().isEmpty();
+                return new Decision(
+                        Errors.NONE,
+                        mayReuseEpochs ? SkippedEpochs.skip(next, SkippedEpochs.clockSeconds(nowMs)) : next);
             });
         }
         return decisions.result();

@@ -5,8 +5,11 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.Topic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// The records with which a controller skips the producer ids and epochs that an absent voter may know.
 public final class SkippedEpochs {
@@ -14,7 +17,22 @@ public final class SkippedEpochs {
     static final int MIN_EPOCH_GAP = 100;
     private static final int PRODUCER_IDS_PER_TERM = 1_000;
 
+    /// 2026-01-01 on the wall clock.
+    private static final long ORIGIN_MS = 1_767_225_600_000L;
+
+    /// Terms and epochs have 31 bits in Kafka's protocol, however wrong a clock is.
+    private static final int MAX_CLOCK_SECONDS = 1 << 30;
+
     private SkippedEpochs() {}
+
+    /// A counter that does not go back when a disk does.
+    public static int clockSeconds(long wallMs) {
+        return Math.clamp((wallMs - ORIGIN_MS) / 1_000, 0, MAX_CLOCK_SECONDS);
+    }
+
+    static PartitionState skip(PartitionState state, int minEpoch) {
+        return state.inEpoch(Math.max(state.leaderEpoch() + MIN_EPOCH_GAP, minEpoch));
+    }
 
     /// Epochs and ids advance with the Raft term, so a later skip from the same image goes further.
     ///
@@ -24,13 +42,11 @@ public final class SkippedEpochs {
         if (voters.isEmpty() || !image.level().includes(ClusterLevel.VERIFIED_REPLICAS)) return List.of();
         int node = voters.getFirst();
         // the first block may move the cluster to its own range of ids
-        var records = new ArrayList<>(ClusterRules.allocateProducerIds(image, new AllocateProducerIds(node))
+        var records = new ArrayList<>(ClusterRules.allocateProducerIds(image, new AllocateProducerIds(node), 0)
                 .records());
         long nextId = image.after(records, image.index()).properties().nextProducerId();
         records.add(new ProducerIdsAllocated(node, nextId + (term - lastTerm) * PRODUCER_IDS_PER_TERM));
-        records.addAll(new LeaderAndIsrRules(image)
-                .applyToAll((_, state) ->
-                        state.inEpoch(Math.max(state.leaderEpoch() + MIN_EPOCH_GAP, Math.toIntExact(term)))));
+        records.addAll(new LeaderAndIsrRules(image).applyToAll((_, state) -> skip(state, Math.toIntExact(term))));
         return records;
     }
 
@@ -45,8 +61,16 @@ public final class SkippedEpochs {
                 && own.topics().stream()
                         .anyMatch(topic -> !current.wasDeleted(topic.id())
                                 && current.topic(topic.id())
-                                        .filter(now -> now.partitions().size()
-                                                >= topic.partitions().size())
+                                        .filter(now -> continues(topic, now))
                                         .isEmpty());
+    }
+
+    private static boolean continues(Topic earlier, Topic later) {
+        var before = earlier.partitions();
+        var after = later.partitions();
+        return after.size() >= before.size()
+                && IntStream.range(0, before.size())
+                        .allMatch(
+                                i -> after.get(i).leaderEpoch() >= before.get(i).leaderEpoch());
     }
 }

@@ -223,6 +223,11 @@ public final class ClusterImage {
         return Optional.ofNullable(nodes.get(id));
     }
 
+    /// Whether a node is registered, or was removed.
+    public boolean hasEverHadNode(int id) {
+        return node(id).isPresent() || properties().removedNodes().contains(id);
+    }
+
     public Collection<Node> nodes() {
         return nodes.values();
     }

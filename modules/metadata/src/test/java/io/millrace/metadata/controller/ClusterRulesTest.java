@@ -18,6 +18,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ImageMismatchException;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.model.record.ProducerIdRanges;
+import java.time.Instant;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,21 @@ class ClusterRulesTest {
         var fromSnapshot = ClusterImage.EMPTY.after(cluster.image().records(), 1);
         assertTrue(fromSnapshot.hasAssignedSharedId(999));
         assertFalse(fromSnapshot.hasAssignedSharedId(1000));
+    }
+
+    @Test
+    void theOnlyVoterGivesOutOtherProducerIdsFromTheSameImageLater() {
+        cluster.execute(new CreateCluster("one"));
+        cluster.execute(new SetVoters(List.of(1)));
+        long nowMs = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
+        var command = new AllocateProducerIds(1);
+
+        var lost = (ProducerIds) ClusterRules.allocateProducerIds(cluster.image(), command, nowMs)
+                .response();
+        var later = (ProducerIds) ClusterRules.allocateProducerIds(cluster.image(), command, nowMs + 1_000)
+                .response();
+
+        assertTrue(later.first() >= lost.first() + lost.count());
     }
 
     @Test

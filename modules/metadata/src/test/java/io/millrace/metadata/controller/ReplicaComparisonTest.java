@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
 import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
 import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
@@ -195,6 +196,27 @@ class ReplicaComparisonTest {
         restart(3, 2);
         assertEquals(3, state().leader());
         assertEquals(Verification.NONE, state().verification());
+    }
+
+    @Test
+    void theOnlyVoterSkipsTheEpochsThatAnAbsentReplicaMayKnow() {
+        cluster.execute(new SetVoters(List.of(3)));
+        restart(3);
+
+        compare(Map.of(3, OLD), true);
+
+        assertEquals(3, state().leader());
+        assertTrue(state().leaderEpoch() > SkippedEpochs.MIN_EPOCH_GAP);
+    }
+
+    @Test
+    void aPartitionSkipsPastAnEpochThatTheQuorumHasLost() {
+        cluster.activate(2);
+
+        execute(new RequestComparison(List.of(new DisputedEpoch(ORDERS, 500))));
+
+        assertEquals(2, state().leader());
+        assertTrue(state().leaderEpoch() > 500);
     }
 
     private void restart(int... nodes) {

@@ -18,6 +18,12 @@ public final class ProducerIdRanges {
         return RANGE_SIZE * (1 + Math.floorMod(clusterId.hashCode(), OWN_RANGES));
     }
 
+    /// The id so far behind the [#firstId] of a cluster. That may be in a following range, whose cluster used this id
+    /// years earlier, if at all.
+    public static long idAt(String clusterId, long distance) {
+        return Math.min(firstId(clusterId) + distance, RANGE_SIZE * OWN_RANGES);
+    }
+
     public static boolean isShared(long producerId) {
         return producerId < RANGE_SIZE;
     }
