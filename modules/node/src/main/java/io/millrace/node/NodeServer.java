@@ -24,6 +24,7 @@ import io.millrace.net.ConnectionRates;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.node.cluster.ClusterMetrics;
 import io.millrace.node.cluster.JoinOptions;
+import io.millrace.node.cluster.LogDirectoryReports;
 import io.millrace.node.cluster.NodeCredentials;
 import io.millrace.node.cluster.NodeRegistration;
 import io.millrace.node.cluster.PeerNetwork;
@@ -41,6 +42,7 @@ import io.millrace.node.partition.DecompressionLimit;
 import io.millrace.node.partition.LogDirUsage;
 import io.millrace.node.partition.PartitionTasks;
 import io.millrace.node.recovery.Generation;
+import io.millrace.node.recovery.LostMetadata;
 import io.millrace.node.recovery.MetadataCopier;
 import io.millrace.node.recovery.RecoveryFiles;
 import io.millrace.node.recovery.RecoveryParticipant;
@@ -219,6 +221,8 @@ final class NodeServer implements AutoCloseable {
         var quorum = resources.push(
                 peerNetwork.joinQuorum(new KafkaConfigSchema(config.values()), loops.control(), clock, START_TIMEOUT));
         var _ = quorum.diverged().thenRun(() -> recovered.complete(null));
+        var lostMetadata = new LostMetadata(recoveryFiles, quorum);
+        resources.push(lostMetadata::saveIfDiverged);
         var recovery = new RecoveryParticipant(
                 recoveryFiles,
                 quorum,
@@ -227,7 +231,7 @@ final class NodeServer implements AutoCloseable {
         var generationWatch = resources.push(peerNetwork.serveRecoveries(
                 recovery, loops, credentials.keyFile().key()));
         generationWatch.start();
-        resources.push(new MetadataCopier(recovery, loops.control(), clock)).start();
+
         var endpoints = new ArrayList<>(listeners.advertisedEndpoints(config, peerNetwork.defaultHost()));
         endpoints.add(peerNetwork.endpoint());
         var incarnation = Uuid.randomUuid();
@@ -248,9 +252,10 @@ final class NodeServer implements AutoCloseable {
                 recovered::isDone);
         resources.push(registration::fence);
         markRegistered(logDirectories, pageCacheMarker, config);
-        reportReturn(logDirectories, registration, config);
+        lostMetadata.checkReplicas(logDirectories, registration);
+        resources.push(new MetadataCopier(recovery, loops.control(), clock)).start();
         LogDirUsage.warnOfMissingDisks(logDirectories, quorum.image());
-        reportLoss(logDirectories, registration, config);
+        LogDirectoryReports.send(logDirectories, registration);
         var configs = new EffectiveConfig(config.nodeId(), config.layers());
         ClusterMetrics.register(quorum, configs, config.nodeId(), metrics);
         progress.startStage("listeners");
@@ -450,37 +455,6 @@ final class NodeServer implements AutoCloseable {
         try {
             logDirectories.onRegistered();
             pageCacheMarker.update(config.isPageCacheDefault());
-        } catch (IOException e) {
-            throw DataDirSetup.startupException(config.dataDir(), e);
-        }
-    }
-
-    /// Tells the controller which replicas are there again: their log directory was missing only for a while.
-    private static void reportReturn(LogDirectories logDirectories, NodeRegistration registration, NodeConfig config)
-            throws StartupException, InterruptedException {
-        var returned = logDirectories.returnedPartitions();
-        if (returned.isEmpty()) return;
-        registration.reportReturn(returned);
-        try {
-            logDirectories.onReturnReported(returned.keySet());
-        } catch (IOException e) {
-            throw DataDirSetup.startupException(config.dataDir(), e);
-        }
-    }
-
-    /// Tells the controller which replicas are gone with their log directory, before it may let this node lead
-    /// them.
-    private static void reportLoss(LogDirectories logDirectories, NodeRegistration registration, NodeConfig config)
-            throws StartupException, InterruptedException {
-        var lost = logDirectories.lostPartitions();
-        if (lost.isEmpty()) return;
-        LOG.warn(
-                "a log directory with {} partitions is gone: they are restored from other nodes, or offline if there is"
-                        + " no other copy",
-                lost.size());
-        var lastComplete = registration.reportLoss(lost);
-        try {
-            logDirectories.onLossReported(lost, lastComplete);
         } catch (IOException e) {
             throw DataDirSetup.startupException(config.dataDir(), e);
         }

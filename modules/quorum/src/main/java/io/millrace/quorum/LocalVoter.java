@@ -42,6 +42,9 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     /// How long a log stays closed after it has found that this node is not a voter.
     private static final long RESTART_DELAY_NS = 1_000_000_000L;
 
+    /// Within this time, the only voter has elected itself and read its log.
+    private static final long SELF_ELECTION_NS = 30_000_000_000L;
+
     /// Larger messages are snapshots, which take longer.
     private static final int LARGE_MESSAGE_BYTES = 1 << 20;
 
@@ -60,6 +63,11 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
 
     /// Written by a thread that handles Raft messages, and read by the thread that closes the quorum.
     private volatile boolean hasDiverged;
+
+    /// Shared by the thread that opens the log and the threads that handle Raft messages, as is `hasHandledMessage`.
+    private volatile long openedNs;
+
+    private volatile boolean hasHandledMessage;
 
     /// Accessed on the quorum loop only.
     private boolean isHandingOver;
@@ -104,6 +112,7 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
     private synchronized void openLog() throws IOException {
         if (log != null) return;
         var opened = context.storage().createLog(mayBootstrap(), this);
+        openedNs = quorum.clock().monotonicNs();
         // set before the log is open, because other voters may send messages to it at once
         log = opened;
         boolean isOpen = false;
@@ -241,7 +250,8 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
         if (open == null) throw new IOException("this node is not a voter");
         if (hasDiverged) throw new IOException("the metadata log of this node has diverged");
         try {
-            if (hasForgotten(open, sender)) throw new DivergedLogException("node " + sender + " is unknown here");
+            checkSender(open, sender);
+            hasHandledMessage = true;
             return open.handleMessage(message);
         } catch (DivergedLogException e) {
             hasDiverged = true;
@@ -250,14 +260,19 @@ final class LocalVoter implements RaftTransport, AutoCloseable {
         }
     }
 
-    /// Whether this log is from before the cluster grew: its node leads as the only voter, and has never heard of
-    /// another voter. The registration of a voter is committed before it gets a log.
-    private boolean hasForgotten(MetadataLog open, int voter) {
+    /// Throws if this log is from before the cluster grew: its node is the only voter, and has never heard of the
+    /// sender. The registration of a voter is committed before it gets a log.
+    private void checkSender(MetadataLog open, int sender) throws IOException {
         var image = quorum.image();
-        if (image.node(voter).isPresent() || image.properties().removedNodes().contains(voter)) return false;
+        if (hasHandledMessage && image.hasEverHadNode(sender)) return;
         var state = open.state();
-        if (!state.voters().equals(List.of(context.nodeId()))) return false;
-        return state.leader() == context.nodeId() && image.index() >= state.committedIndex();
+        if (!state.voters().equals(List.of(context.nodeId()))) return;
+        boolean isLeading = state.leader() == context.nodeId() && image.index() >= state.committedIndex();
+        if (isLeading && !image.hasEverHadNode(sender))
+            throw new DivergedLogException("node " + sender + " is unknown here");
+        // a log that is being copied passes through this state too
+        if (!isLeading && !hasHandledMessage && quorum.clock().monotonicNs() - openedNs < SELF_ELECTION_NS)
+            throw new IOException("this node has not read its metadata yet");
     }
 
     /// Call this when the log is closed, before the node starts again.

@@ -9,6 +9,7 @@ import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -70,7 +71,9 @@ final class MetadataFetcher {
     void fetch() {
         if (isClosed || quorum.diverged().isDone()) return;
         if (quorum.isController()) lastControllerResponseNs = quorum.clock().monotonicNs();
-        int node = quorum.isController() ? ControllerLocator.UNKNOWN : controllerLocator.nextRequestTarget();
+        // the only voter is about to elect itself, and must not continue an image that its log has lost
+        boolean isSource = quorum.isController() || quorum.peers().isOnlyVoter();
+        int node = isSource ? ControllerLocator.UNKNOWN : controllerLocator.nextRequestTarget();
         if (node == ControllerLocator.UNKNOWN) {
             fetchLater();
             return;
@@ -108,6 +111,8 @@ final class MetadataFetcher {
         // a failed heartbeat may have invalidated the controller's id before
         if (isController || hadSucceeded) controllerLostListener.accept(node);
         lastFetchSucceeded = false;
+        if (hasOneVoter(quorum.image()))
+            lastControllerResponseNs = quorum.clock().monotonicNs() - OUTAGE_NS;
         // the connection may have been lost while the controller is well
         if (why == RpcResult.FailureKind.CONNECTION_LOST && hadSucceeded) {
             fetch();
@@ -138,7 +143,7 @@ final class MetadataFetcher {
                         fetchLater();
                         return;
                     }
-                    onImage(image, response.leader() == node);
+                    onImage(image, base, response.leader() == node);
                 }
             }
             needsFullImage = false;
@@ -161,16 +166,24 @@ final class MetadataFetcher {
         else fetch();
     }
 
-    /// Whether an image is from before the voters of this node's log joined. The first node of a cluster elects itself
+    /// Whether an image is from before the voters that this node knows joined. The first node of a cluster elects
+    /// itself
     /// if its disk is restored to that time, and is no controller for the others.
     private boolean predatesVoters(ClusterImage image) {
-        return quorum.peers().votersOfOwnLog().stream()
-                .anyMatch(voter -> voter >= image.properties().nextNodeId());
+        var voters = new ArrayList<>(quorum.peers().votersOfOwnLog());
+        voters.addAll(quorum.image().properties().voters());
+        return image.properties().voters().size() <= 1 && !voters.stream().allMatch(image::hasEverHadNode);
     }
 
-    private void onImage(ClusterImage image, boolean isOfController) {
-        if (!SkippedEpochs.haveDiverged(quorum.image(), image)) quorum.publish(image);
+    private void onImage(ClusterImage image, ClusterImage base, boolean isOfController) {
+        // the only voter cannot be a deposed controller
+        boolean hasGoneBack = hasOneVoter(image) && hasOneVoter(base) && image.index() < base.index();
+        if (!hasGoneBack && !SkippedEpochs.haveDiverged(quorum.image(), image)) quorum.publish(image);
         else if (isOfController) quorum.onDiverged();
+    }
+
+    private static boolean hasOneVoter(ClusterImage image) {
+        return image.properties().voters().size() == 1;
     }
 
     private static byte[] bytes(ByteBuffer buffer) {

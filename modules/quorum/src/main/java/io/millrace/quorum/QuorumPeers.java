@@ -444,6 +444,10 @@ public final class QuorumPeers {
         return log == null ? List.of() : log.state().voters();
     }
 
+    boolean isOnlyVoter() {
+        return votersOfOwnLog().equals(List.of(context.nodeId()));
+    }
+
     /// Whether `node` has stopped, and so many voters with it that there has been no quorum for
     /// [#QUORUM_LOST_AFTER]. For this node itself, whether there is no quorum for this reason. Thread-safe.
     ///

@@ -26,6 +26,7 @@ final class DevCluster implements AutoCloseable {
     private final ChildProcess devProcess;
     private final Map<Integer, ProcessHandle> processes = new HashMap<>();
     private final Map<Integer, ChildProcess> restarted = new HashMap<>();
+    private final Map<Integer, List<String>> startCommands = new HashMap<>();
 
     /// The addresses of the nodes that have joined since the start.
     private final List<String> joinedAddresses = new ArrayList<>();
@@ -101,6 +102,18 @@ final class DevCluster implements AutoCloseable {
         process.onExit().join();
     }
 
+    /// Replaces the data directory of a stopped node.
+    void restore(int node, Path snapshot) {
+        TempDirectories.delete(dataDir(node));
+        copy(snapshot, dataDir(node));
+    }
+
+    static void copy(Path from, Path to) {
+        try (var cp = ChildProcess.start("cp", from, List.of("cp", "-a", ".", to.toString()))) {
+            cp.awaitSuccess();
+        }
+    }
+
     /// Sends a signal, such as STOP, to a node that has not been restarted.
     void signal(int node, String name) {
         try (var kill = ChildProcess.start(
@@ -126,6 +139,12 @@ final class DevCluster implements AutoCloseable {
 
     /// Starts a stopped node with the command that `millrace dev` printed when the node ended, and more options.
     void restart(int node, String... options) {
+        var command = new ArrayList<>(startCommands.computeIfAbsent(node, this::printedStartCommand));
+        command.addAll(List.of(options));
+        restarted.put(node, ChildProcess.start("node " + node, home, command, new Millrace().environment()));
+    }
+
+    private List<String> printedStartCommand(int node) {
         var prefix = "node " + node + " | " + RESTART_HINT;
         var printed = Await.value(
                 "the command that restarts node " + node,
@@ -135,8 +154,7 @@ final class DevCluster implements AutoCloseable {
                         .findFirst());
         var command = new ArrayList<>(List.of(printed.substring(prefix.length()).split(" ", -1)));
         command.set(0, Millrace.launcher().toString()); // the printed path may be relative to another directory
-        command.addAll(List.of(options));
-        restarted.put(node, ChildProcess.start("node " + node, home, command, new Millrace().environment()));
+        return command;
     }
 
     /// Waits until a restarted node serves clients. The metadata may still list its previous process before that.
@@ -170,6 +188,7 @@ final class DevCluster implements AutoCloseable {
             int id = processes.size() + joinedAddresses.size() + 1;
             var node = ChildProcess.start("node " + id, home, command, new Millrace().environment());
             restarted.put(id, node);
+            startCommands.put(id, command);
             node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("is ready")));
             joinedAddresses.add(command.get(command.indexOf("--listen") + 1));
         }

@@ -41,7 +41,7 @@ class OlderDiskScenario {
         create(new NewTopic("orders", Map.of(0, List.of(1, 2, 3), 1, List.of(2, 3, 1), 2, List.of(3, 1, 2))));
         write("early");
         cluster.signal(3, "STOP");
-        copy(cluster.dataDir(3), snapshot);
+        DevCluster.copy(cluster.dataDir(3), snapshot);
         cluster.signal(3, "CONT");
     }
 
@@ -58,7 +58,7 @@ class OlderDiskScenario {
 
         // the controller goes on, and has counted entries that the voter lacks now
         cluster.kill9(3);
-        restore();
+        cluster.restore(3, snapshot);
         start(3);
         assertNothingIsLost();
         cluster.stop(1);
@@ -67,7 +67,7 @@ class OlderDiskScenario {
         write("without node 1");
         cluster.stop(2);
         cluster.kill9(3);
-        restore();
+        cluster.restore(3, snapshot);
         start(3, 1);
         start(2);
         assertNothingIsLost();
@@ -83,7 +83,7 @@ class OlderDiskScenario {
         write("without node 1");
         create(new NewTopic("late", 1, (short) 2));
         List.of(2, 3).forEach(cluster::kill9);
-        restore();
+        cluster.restore(3, snapshot);
         for (int node : List.of(3, 1)) cluster.restart(node, "--set", "election.restart.wait.ms=600000");
         Await.until(
                 "a waiting candidate",
@@ -100,7 +100,7 @@ class OlderDiskScenario {
         cluster.kill9(1);
         write("without node 1");
         List.of(2, 3).forEach(cluster::kill9);
-        restore();
+        cluster.restore(3, snapshot);
         start(3, 1);
         assertEquals(30, TestTopics.readAll(cluster.bootstrap(), "orders").size());
         start(2);
@@ -115,7 +115,7 @@ class OlderDiskScenario {
         write("so that followers know of the commit");
         cluster.stop(2);
         cluster.kill9(3);
-        restore();
+        cluster.restore(3, snapshot);
         start(3, 1);
         acknowledged.removeIf(value -> !value.startsWith("early"));
         write("in their place");
@@ -175,7 +175,7 @@ class OlderDiskScenario {
 
     private void assertCloneIsRefused(String reason) {
         var data = cluster.dataDir(4);
-        copy(snapshot, data);
+        DevCluster.copy(snapshot, data);
         var command = List.of(
                 Millrace.launcher().toString(),
                 "start",
@@ -216,17 +216,6 @@ class OlderDiskScenario {
     private void start(int... nodes) {
         for (int node : nodes) cluster.restart(node, "--set", "election.restart.wait.ms=1000");
         for (int node : nodes) cluster.awaitReady(node);
-    }
-
-    private void restore() {
-        TempDirectories.delete(cluster.dataDir(3));
-        copy(snapshot, cluster.dataDir(3));
-    }
-
-    private void copy(Path from, Path to) {
-        try (var cp = ChildProcess.start("cp", from, List.of("cp", "-a", ".", to.toString()))) {
-            cp.awaitSuccess();
-        }
     }
 
     private void create(NewTopic topic) {

@@ -411,6 +411,11 @@ public final class LogDirectory implements AutoCloseable {
         logDeletion.deleteUnopened(new PartitionName(stray.topic(), stray.partition()), stray.topicId());
     }
 
+    /// Renames the directory of a partition, before any log is opened, and returns its new path. Blocks.
+    public Path setAside(StoredPartition stored) throws IOException {
+        return logOpener.setAside(new PartitionName(stored.topic(), stored.partition()), stored.topicId());
+    }
+
     /// The partitions with records that a start found in the write-ahead log, but could not write to them. Blocks.
     public List<PartitionId> postponedPartitions() throws IOException {
         return PostponedReplay.partitions(context);

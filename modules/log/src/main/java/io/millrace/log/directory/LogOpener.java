@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Opens the logs of one log directory on its file threads, and keeps track of the open ones. Any thread.
 final class LogOpener {
 
-    /// Suffix of a partition directory left behind by an earlier topic of the same name.
+    /// Suffix of a partition directory that is kept, but not used: for example of an earlier topic of the same name.
     private static final String STRAY_SUFFIX = "-stray";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogOpener.class);
@@ -225,18 +225,28 @@ final class LogOpener {
     private Optional<Uuid> renameIfStray(PartitionName name, Path path, Uuid topicId) throws IOException {
         var storedTopicId = PartitionMetadataFile.read(logDir.disk(), path);
         if (storedTopicId.isEmpty() || storedTopicId.get().equals(topicId)) return storedTopicId;
-        var stray = path.resolveSibling(
-                name.renamedDirectoryName(storedTopicId.get().toString(), STRAY_SUFFIX));
-        logDir.checkpoints()
-                .removeAndWrite(List.of(name)); // or the new log would be missing the records of the old one
-        logDir.disk().rename(path, stray);
-        logDir.disk().syncDirectory(logDir.path());
+        var stray = renameToStray(name, storedTopicId.get().toString());
         LOG.warn(
                 "{} belongs to an earlier topic of the same name, with id {}; it was renamed to {}",
                 path,
                 storedTopicId.get(),
                 stray);
         return Optional.empty();
+    }
+
+    /// See [LogDirectory#setAside].
+    Path setAside(PartitionName name, Uuid topicId) throws IOException {
+        deleteFromWal(new WalPartition(topicId, name));
+        return renameToStray(name, Long.toString(logDir.clock().wallMs()));
+    }
+
+    private Path renameToStray(PartitionName name, String id) throws IOException {
+        var stray = logDir.path().resolve(name.renamedDirectoryName(id, STRAY_SUFFIX));
+        // or a new log would be missing the records of the old log
+        logDir.checkpoints().removeAndWrite(List.of(name));
+        logDir.disk().rename(logDir.path().resolve(name.directoryName()), stray);
+        logDir.disk().syncDirectory(logDir.path());
+        return stray;
     }
 
     /// Rejects further requests to open a log.

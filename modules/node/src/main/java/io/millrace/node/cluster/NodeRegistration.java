@@ -7,8 +7,10 @@ import io.millrace.metadata.controller.ControllerResponse.Refused;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
+import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
 import io.millrace.metadata.controller.ReplicaCommand.ReportLostReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
+import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -121,9 +124,8 @@ public final class NodeRegistration {
             throws StartupException, InterruptedException {
         var before = quorum.image();
         var lastComplete = new HashMap<PartitionId, Integer>();
-        for (int first = 0; first < partitions.size(); first += MAX_REPORTED_TOGETHER) {
-            int end = Math.min(partitions.size(), first + MAX_REPORTED_TOGETHER);
-            var command = new ReportLostReplicas(nodeId, incarnation, partitions.subList(first, end));
+        for (var part : inParts(partitions)) {
+            var command = new ReportLostReplicas(nodeId, incarnation, part);
             if (!(submitReport(command) instanceof IsrAltered(var results))) continue;
             for (var result : results) {
                 var state = result.state();
@@ -151,10 +153,18 @@ public final class NodeRegistration {
     public void reportReturn(Map<PartitionId, Integer> epochs) throws StartupException, InterruptedException {
         var replicas = new ArrayList<ReturnedReplica>();
         epochs.forEach((partition, epoch) -> replicas.add(new ReturnedReplica(partition, epoch)));
-        for (int first = 0; first < replicas.size(); first += MAX_REPORTED_TOGETHER) {
-            int end = Math.min(replicas.size(), first + MAX_REPORTED_TOGETHER);
-            submitReport(new ReportReturnedReplicas(nodeId, incarnation, replicas.subList(first, end)));
-        }
+        for (var part : inParts(replicas)) submitReport(new ReportReturnedReplicas(nodeId, incarnation, part));
+    }
+
+    /// Reports leader epochs that the quorum has forgotten, so that it does not use them again.
+    public void reportEpochs(List<DisputedEpoch> epochs) throws StartupException, InterruptedException {
+        for (var part : inParts(epochs)) submitReport(new RequestComparison(part));
+    }
+
+    private static <T> List<List<T>> inParts(List<T> items) {
+        return items.stream()
+                .gather(Gatherers.windowFixed(MAX_REPORTED_TOGETHER))
+                .toList();
     }
 
     private ControllerResponse submitReport(ControllerCommand command) throws StartupException, InterruptedException {

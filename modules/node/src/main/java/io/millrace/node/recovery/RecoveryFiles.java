@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 /// |---|---|
 /// | `cluster.recovery` | the [Generation] of the node |
 /// | `metadata.copy` | the metadata, while the node has no Raft log with it |
+/// | `metadata.lost` | metadata that the quorum has lost, until [LostMetadata] has checked the replicas |
 /// | `metadata.recovered` | the metadata of a new quorum, until its voter has made a Raft log of it |
 /// | `metadata.before-recovery` | the Raft log that the node had before; never read |
 ///
@@ -40,6 +41,7 @@ public final class RecoveryFiles {
     private final Path logDir;
     private final Path copyFile;
     private final Path recoveredFile;
+    private final Path lostFile;
 
     /// Differs from `running` when the node has to start again. Read by the main thread and the control loop.
     private volatile Generation stored;
@@ -55,6 +57,7 @@ public final class RecoveryFiles {
         this.logDir = dataDir.resolve(DataDirSetup.METADATA_DIR);
         this.copyFile = dataDir.resolve("metadata.copy");
         this.recoveredFile = dataDir.resolve("metadata.recovered");
+        this.lostFile = dataDir.resolve("metadata.lost");
     }
 
     /// Completes a change of the generation. Called with the data directory locked, before the Raft log is opened.
@@ -167,13 +170,42 @@ public final class RecoveryFiles {
         }
     }
 
+    /// The image in the copy; empty without a copy of this generation.
+    synchronized ClusterImage copiedImage() {
+        return readCopy()
+                .filter(copy -> copy.generation() == running.number())
+                .map(SurvivingMetadata::image)
+                .orElse(ClusterImage.EMPTY);
+    }
+
+    /// Stores the metadata of this node's Raft log, or else `current`, unless an earlier loss is still unchecked.
+    synchronized void saveLost(ClusterImage current) throws IOException {
+        if (Files.exists(lostFile)) return;
+        var image = log().exist() ? OfflineMetadataLog.read(log()).image() : current;
+        SecretFile.write(
+                lostFile, SurvivingMetadata.committed(running, image, 0).encode());
+    }
+
+    synchronized Optional<ClusterImage> readLost() throws IOException {
+        if (!Files.exists(lostFile)) return Optional.empty();
+        try {
+            return Optional.of(
+                    SurvivingMetadata.decode(Files.readAllBytes(lostFile)).image());
+        } catch (IOException e) {
+            throw new IOException(lostFile + " cannot be read: replace this node with an empty node", e);
+        }
+    }
+
+    /// Deletes all metadata that the quorum has lost, also the copy: it may be ahead of the quorum.
+    synchronized void deleteLost() throws IOException {
+        deleteCopy();
+        Files.deleteIfExists(lostFile);
+        syncNames();
+    }
+
     /// Stores a committed image, unless the copy is as new.
     synchronized void updateCopy(ClusterImage image, long nowMs) throws IOException {
-        if (copiedIndex < 0)
-            copiedIndex = readCopy()
-                    .filter(copy -> copy.generation() == running.number())
-                    .map(copy -> copy.image().index())
-                    .orElse(0L);
+        if (copiedIndex < 0) copiedIndex = copiedImage().index();
         if (hasChanged() || image.index() <= copiedIndex) return;
         SecretFile.write(
                 copyFile, SurvivingMetadata.committed(running, image, nowMs).encode());

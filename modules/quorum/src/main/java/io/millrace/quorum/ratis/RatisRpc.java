@@ -84,7 +84,7 @@ public final class RatisRpc implements RpcType {
         MessageLite response = switch (type) {
             case APPEND -> appendEntries(server, AppendEntriesRequestProto.parseFrom(message), backoff, firstElection);
             case VOTE -> requestVote(server, RequestVoteRequestProto.parseFrom(message));
-            case SNAPSHOT -> server.installSnapshot(InstallSnapshotRequestProto.parseFrom(message));
+            case SNAPSHOT -> installSnapshot(server, InstallSnapshotRequestProto.parseFrom(message));
             case ELECT -> server.startLeaderElection(StartLeaderElectionRequestProto.parseFrom(message));
             default -> throw new IOException("unknown type of message from a voter: " + type);
         };
@@ -99,18 +99,41 @@ public final class RatisRpc implements RpcType {
             throws IOException {
         var leader = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         backoff.onContact(RatisPeerNames.nodeId(leader), request.getLeaderTerm(), System.nanoTime());
-        refuseIfDiverged(server, request);
+        var division = division(server, request.getServerRequest());
+        refuseIfForked(division, request.getLeaderTerm(), request.getLeaderCommit());
+        refuseIfDiverged(division, request);
         var response = server.appendEntries(request);
         if (response.getResult() == AppendResult.SUCCESS) firstElection.onLeader();
         return response;
     }
 
+    private static MessageLite installSnapshot(RaftServer server, InstallSnapshotRequestProto request)
+            throws IOException {
+        long index = request.getSnapshotChunk().getTermIndex().getIndex();
+        refuseIfForked(division(server, request.getServerRequest()), request.getLeaderTerm(), index);
+        return server.installSnapshot(request);
+    }
+
+    private static RaftServer.Division division(RaftServer server, RaftRpcRequestProto header) throws IOException {
+        return server.getDivision(RaftGroupId.valueOf(header.getRaftGroupId().getId()));
+    }
+
+    /// No leader can be ahead of a node that leads as the only voter, unless this log is from before others joined.
+    private static void refuseIfForked(RaftServer.Division division, long leaderTerm, long leaderCommit)
+            throws IOException {
+        var voters = division.getRaftConf();
+        var log = division.getRaftLog();
+        boolean isCommitted = voters.getLogEntryIndex() <= log.getLastCommittedIndex();
+        if (!division.getInfo().isLeader() || !isCommitted) return;
+        if (!voters.getAllPeers().stream().allMatch(peer -> peer.getId().equals(division.getId()))) return;
+        if (leaderTerm >= division.getInfo().getCurrentTerm() || leaderCommit >= log.getNextIndex())
+            throw new DivergedLogException("another voter leads, although this log has no other voter");
+    }
+
     /// Terms never decrease along a log. So a leader with a later term at or before the applied index of this voter
     /// has replaced committed entries.
-    private static void refuseIfDiverged(RaftServer server, AppendEntriesRequestProto request) throws IOException {
-        var group =
-                RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
-        var division = server.getDivision(group);
+    private static void refuseIfDiverged(RaftServer.Division division, AppendEntriesRequestProto request)
+            throws IOException {
         var applied = ((RatisStateMachine) division.getStateMachine()).lastCommittedEntry(division.getRaftLog());
         if (applied == null) return;
         var entries = Stream.concat(

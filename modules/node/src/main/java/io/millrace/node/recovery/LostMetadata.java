@@ -1,0 +1,111 @@
+package io.millrace.node.recovery;
+
+import io.millrace.log.directory.LogDirectories;
+import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
+import io.millrace.metadata.controller.SkippedEpochs;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.PartitionId;
+import io.millrace.node.cluster.NodeRegistration;
+import io.millrace.node.startup.DataDirSetup;
+import io.millrace.node.startup.StartupException;
+import io.millrace.quorum.Quorum;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Protects the replicas of a starting node from metadata that it had, and that the quorum has lost, because the disk
+/// of a voter has returned in an earlier state (docs/decisions/0066).
+///
+/// Invariant: no replica is deleted because the quorum has forgotten its assignment, and no log is compared with a
+/// log that has other records in the same leader epoch.
+public final class LostMetadata {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LostMetadata.class);
+
+    private final RecoveryFiles files;
+    private final Quorum quorum;
+    private final int nodeId;
+
+    public LostMetadata(RecoveryFiles files, Quorum quorum) {
+        this.files = files;
+        this.quorum = quorum;
+        this.nodeId = files.identity().nodeId();
+    }
+
+    /// Called before the quorum is closed, which sets a diverged Raft log aside.
+    public void saveIfDiverged() throws IOException {
+        if (quorum.diverged().isDone()) files.saveLost(quorum.image());
+    }
+
+    /// Called when the node has registered, and before it opens a log. An interrupted check is repeated.
+    public void checkReplicas(LogDirectories directories, NodeRegistration registration)
+            throws StartupException, InterruptedException {
+        try {
+            var current = quorum.image();
+            var saved = files.readLost();
+            var own = saved.orElseGet(files::copiedImage);
+            if (saved.isEmpty()) requireVoters(own, current);
+            boolean isLost =
+                    saved.isPresent() || own.index() > current.index() || SkippedEpochs.haveDiverged(own, current);
+            if (isLost && isOnlyVoter(own)) {
+                // its epochs are also those of other records
+                setAside(directories, current, state -> !state.original().equals(List.of(nodeId)));
+            } else if (isLost || (current.properties().voters().size() == 1 && !isOnlyVoter(current))) {
+                // nothing confirms the word of a single voter
+                setAside(directories, current, state -> !state.replicas().contains(nodeId));
+            }
+            if (!isLost) return;
+            if (current.level().includes(ClusterLevel.VERIFIED_REPLICAS))
+                registration.reportEpochs(laterEpochs(own, current));
+            files.deleteLost();
+        } catch (IOException e) {
+            throw DataDirSetup.startupException(files.dataDir(), e);
+        }
+    }
+
+    private boolean isOnlyVoter(ClusterImage image) {
+        return image.properties().voters().equals(List.of(nodeId));
+    }
+
+    private static void requireVoters(ClusterImage own, ClusterImage current) throws StartupException {
+        var unknown = own.properties().voters().stream()
+                .filter(voter -> !current.hasEverHadNode(voter))
+                .toList();
+        if (!unknown.isEmpty() && current.properties().voters().size() == 1)
+            throw StartupException.of(
+                    "the controller has a disk from before the voters %s joined: start them first".formatted(unknown));
+    }
+
+    private static void setAside(LogDirectories directories, ClusterImage image, Predicate<PartitionState> isInDoubt)
+            throws IOException {
+        for (var directory : directories.all()) {
+            for (var stored : directory.storedPartitions()) {
+                var state = image.partition(new PartitionId(stored.topicId(), stored.partition()));
+                if (state.filter(isInDoubt).isEmpty()) continue;
+                var path = directory.setAside(stored);
+                LOG.warn("""
+                        partition {}-{} is set aside in {}. If a disk was restored from a snapshot, it may have records \
+                        that the cluster lacks. Read them with `millrace log dump --records`, and delete the directory""", stored.topic(), stored.partition(), path);
+            }
+        }
+    }
+
+    private static List<DisputedEpoch> laterEpochs(ClusterImage lost, ClusterImage current) {
+        var later = new ArrayList<DisputedEpoch>();
+        for (var topic : lost.topics()) {
+            for (int index = 0; index < topic.partitions().size(); index++) {
+                var id = new PartitionId(topic.id(), index);
+                int epoch = topic.partitions().get(index).leaderEpoch();
+                if (current.partition(id)
+                        .filter(state -> state.leaderEpoch() < epoch)
+                        .isPresent()) later.add(new DisputedEpoch(id, epoch));
+            }
+        }
+        return later;
+    }
+}

@@ -1,0 +1,171 @@
+package io.millrace.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Node 1 is restored from a snapshot of the time when it was the only voter. It elects itself, and cannot know that it
+/// uses leader epochs again.
+@MillraceOnly("Kafka's voters do not grow with the cluster")
+@Tag("nightly")
+class OnlyVoterSnapshotScenario {
+
+    private final DevCluster cluster = DevCluster.start(1);
+    private final List<Integer> running = new ArrayList<>(List.of(1));
+
+    @TempDir
+    Path snapshot;
+
+    @AfterEach
+    void stopAll() {
+        running.forEach(cluster::kill9);
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void whatItStoresAloneReplacesNothingAndIsKept(int nodesInSnapshot) throws Exception {
+        create("orders", 1);
+        create("local", 1);
+        growTo(nodesInSnapshot);
+        takeSnapshot();
+        write("orders", "before the growth");
+        growTo(3);
+        move("orders", 1, 2, 3);
+        stop(3, 2, 1);
+
+        cluster.restore(1, snapshot);
+        start(1);
+        write("orders", "alone", "still alone");
+        write("local", "alone");
+        start(2, 3);
+
+        assertSetAside(cluster.dataDir(1), "orders", "still alone");
+        move("orders", 1);
+        assertEquals(List.of("first", "before the growth"), read("orders"));
+        assertEquals(List.of("first", "alone"), read("local"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theSecondOfTwoNodesKeepsItsRecords(boolean keepsRunning) throws Exception {
+        growTo(2);
+        create("orders", 1, 2);
+        create("moved", 1);
+        takeSnapshot();
+        for (int epochs = 0; epochs < 5; epochs++) {
+            move("orders", 2, 1);
+            move("orders", 1, 2);
+        }
+        move("moved", 2);
+        write("orders", "late");
+        write("moved", "late");
+        if (!keepsRunning) stop(2);
+        stop(1);
+
+        cluster.restore(1, snapshot);
+        start(1);
+        if (!keepsRunning) start(2);
+
+        assertSetAside(cluster.dataDir(1).resolveSibling("."), "moved", "late");
+        cluster.run("cluster", "wait", "--timeout", "2m");
+        write("orders", "new");
+        move("orders", 1);
+        assertEquals(List.of("first", "late", "new"), read("orders"));
+    }
+
+    private void assertSetAside(Path below, String topic, String value) {
+        var kept = Await.value("a directory that is set aside", Await.DEFAULT_TIMEOUT, () -> {
+            try (var find = ChildProcess.start(
+                    "find",
+                    below,
+                    List.of(
+                            "find",
+                            below.toString(),
+                            "-ignore_readdir_race",
+                            "-maxdepth",
+                            "2",
+                            "-name",
+                            topic + "-0.*-stray"))) {
+                return find.awaitSuccess().lines().stream().findFirst();
+            }
+        });
+        var dump = Millrace.run(cluster.bootstrap(), "log", "dump", "--records", kept);
+        assertTrue(dump.stream().anyMatch(line -> line.contains(value)), dump::toString);
+    }
+
+    private void takeSnapshot() {
+        stop(1);
+        DevCluster.copy(cluster.dataDir(1), snapshot);
+        start(1);
+    }
+
+    private void growTo(int nodes) {
+        while (running.size() < nodes) {
+            cluster.join();
+            running.add(running.size() + 1);
+        }
+    }
+
+    private void start(Integer... nodes) {
+        running.addAll(List.of(nodes));
+        for (int node : nodes) cluster.restart(node, "--set", "election.restart.wait.ms=1000");
+        for (int node : nodes) cluster.awaitReady(node);
+    }
+
+    private void stop(Integer... nodes) {
+        running.removeAll(List.of(nodes));
+        for (int node : nodes) cluster.stop(node);
+    }
+
+    private void create(String topic, Integer... replicas) throws Exception {
+        try (var admin = TestTopics.admin(cluster.bootstrap())) {
+            TestTopics.get(admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas)))))
+                    .all());
+        }
+        write(topic, "first");
+    }
+
+    private void move(String topic, Integer... replicas) {
+        var target = Optional.of(new NewPartitionReassignment(List.of(replicas)));
+        try (var admin = TestTopics.admin(cluster.bootstrap())) {
+            TestTopics.get(admin.alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), target))
+                    .all());
+            Await.until(
+                    "the end of the move",
+                    () -> TestTopics.get(admin.listPartitionReassignments().reassignments())
+                            .isEmpty());
+        }
+    }
+
+    private void write(String topic, String... values) throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap());
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            for (var value : values)
+                producer.send(new ProducerRecord<>(topic, value)).get();
+        }
+    }
+
+    private List<String> read(String topic) {
+        return TestTopics.readAll(cluster.bootstrap(), topic).stream()
+                .map(record -> new String(record.value(), StandardCharsets.UTF_8))
+                .toList();
+    }
+}
