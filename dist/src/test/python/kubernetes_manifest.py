@@ -233,7 +233,8 @@ def test(engine):
     pods[0].create_volume()
     pods[0].container.start()
     pods[0].await_ready()
-    assert client.states() == ["fenced", "up", "up", "up"]
+    states = client.states()
+    assert states == ["fenced", "up", "up", "up"], states
     assert client.millrace("consume", "greetings") == "hello\n"
 
 

@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.net.Loop;
@@ -176,8 +177,11 @@ final class MetadataFetcher {
     }
 
     private void onImage(ClusterImage image, ClusterImage base, boolean isOfController) {
-        // the only voter cannot be a deposed controller
-        boolean hasGoneBack = hasOneVoter(image) && hasOneVoter(base) && image.index() < base.index();
+        // the only voter cannot be a deposed controller, but an older release responds before it has read its log
+        boolean hasGoneBack = hasOneVoter(image)
+                && hasOneVoter(base)
+                && image.index() < base.index()
+                && base.level().includes(ClusterLevel.VERIFIED_REPLICAS);
         if (!hasGoneBack && !SkippedEpochs.haveDiverged(quorum.image(), image)) quorum.publish(image);
         else if (isOfController) quorum.onDiverged();
     }

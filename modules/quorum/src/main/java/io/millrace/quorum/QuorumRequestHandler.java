@@ -198,8 +198,13 @@ final class QuorumRequestHandler {
     private QuorumMessages.FetchMetadataResponse fullImage() {
         var image = quorum.image();
         var snapshot = new ImageSnapshot(EntryId.NONE, image).encode();
+        // the only voter is elected before it has read its log, and its image would seem to have gone back
+        boolean isReplaying = !quorum.isController() && peers.isOnlyVoter();
         return new QuorumMessages.FetchMetadataResponse(
-                peers.controllerId(), QuorumMessages.UpdateKind.IMAGE, image.index(), ByteBuffer.wrap(snapshot));
+                isReplaying ? ControllerLocator.UNKNOWN : peers.controllerId(),
+                QuorumMessages.UpdateKind.IMAGE,
+                image.index(),
+                ByteBuffer.wrap(snapshot));
     }
 
     /// Runs `work` on the quorum loop, and completes the promise on the event loop of the caller's connection.

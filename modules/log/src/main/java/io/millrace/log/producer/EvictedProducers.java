@@ -6,7 +6,7 @@ import java.time.Duration;
 /// Upper bounds for the producers that a log had to evict while they could still retry. A leader refuses the
 /// batches within these bounds until such retries have timed out, so it stores none of them twice.
 ///
-/// @param maxId          producers that start later have higher ids, and need not wait
+/// @param maxId          producers with higher ids need not wait
 /// @param maxTimestampMs of their batches. A replay sees all producers as active, and only this shows their age.
 /// @param lastSeenNs     on the monotonic clock
 record EvictedProducers(long maxId, long maxTimestampMs, long lastSeenNs) {
