@@ -170,9 +170,12 @@ final class LeaderAndIsrRules {
         return nextState(topic, state, new Replicas(replicas, move, state.verification()), state.inSync(), complete);
     }
 
-    /// Whether a live replica other than `replica` has all records below the high watermark.
+    /// Whether a live replica other than `replica` has all records below the high watermark. While the partition
+    /// awaits a [ReplicaComparison], that is unknown for restarted replicas.
     boolean hasOtherLiveCompleteReplica(PartitionState state, int replica) {
-        return completeReplicas(state).stream().anyMatch(id -> id != replica && eligibility.isLive(id));
+        return completeReplicas(state).stream()
+                .filter(id -> state.hasLeader() || state.isVerified(id))
+                .anyMatch(id -> id != replica && eligibility.isLive(id));
     }
 
     /// The replicas that have all records below the high watermark.

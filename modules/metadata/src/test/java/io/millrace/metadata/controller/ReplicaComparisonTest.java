@@ -106,6 +106,20 @@ class ReplicaComparisonTest {
     }
 
     @Test
+    void aReplicaOnAFailedDiskStaysEligibleUntilTheLogsAreCompared() {
+        restart(1, 2, 3);
+        var reset = new ReplicaCommand.ResetCorruptReplicas(2, List.of(ORDERS));
+        var logs = Map.of(1, OLD, 2, LogPosition.UNAVAILABLE, 3, OLD);
+        execute(reset);
+        compare(logs, false);
+        assertFalse(state().hasLeader(), "node 3 may have an older disk");
+        compare(logs, true);
+        execute(reset);
+        assertEquals(3, state().leader());
+        assertEquals(List.of(), state().eligibleLeaders());
+    }
+
+    @Test
     void aLogThatLacksCommittedRecordsNeverLeads() {
         restart(1, 3);
         for (int round = 0; round < 2; round++) compare(Map.of(1, COMPLETE, 3, OLD), true);
