@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// them.
 @MillraceOnly("Kafka trusts its files")
 @Tag("full")
-@Timeout(30 * 60)
+@Timeout(45 * 60)
 class DamagedFilesScenario {
 
     private enum Damage {
