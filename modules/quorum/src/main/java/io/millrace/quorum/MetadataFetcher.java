@@ -1,8 +1,8 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.controller.SingleVoter;
 import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.net.Loop;
@@ -112,7 +112,7 @@ final class MetadataFetcher {
         // a failed heartbeat may have invalidated the controller's id before
         if (isController || hadSucceeded) controllerLostListener.accept(node);
         lastFetchSucceeded = false;
-        if (hasOneVoter(quorum.image()))
+        if (quorum.image().properties().voters().size() == 1)
             lastControllerResponseNs = quorum.clock().monotonicNs() - OUTAGE_NS;
         // the connection may have been lost while the controller is well
         if (why == RpcResult.FailureKind.CONNECTION_LOST && hadSucceeded) {
@@ -144,7 +144,7 @@ final class MetadataFetcher {
                         fetchLater();
                         return;
                     }
-                    onImage(image, base, response.leader() == node);
+                    onImage(image, base, node, response.leader() == node);
                 }
             }
             needsFullImage = false;
@@ -168,26 +168,18 @@ final class MetadataFetcher {
     }
 
     /// Whether an image is from before the voters that this node knows joined. The first node of a cluster elects
-    /// itself
-    /// if its disk is restored to that time, and is no controller for the others.
+    /// itself if its disk is restored to that time, and is no controller for the others.
     private boolean predatesVoters(ClusterImage image) {
         var voters = new ArrayList<>(quorum.peers().votersOfOwnLog());
         voters.addAll(quorum.image().properties().voters());
         return image.properties().voters().size() <= 1 && !voters.stream().allMatch(image::hasEverHadNode);
     }
 
-    private void onImage(ClusterImage image, ClusterImage base, boolean isOfController) {
-        // the only voter cannot be a deposed controller, but an older release responds before it has read its log
-        boolean hasGoneBack = hasOneVoter(image)
-                && hasOneVoter(base)
-                && image.index() < base.index()
-                && base.level().includes(ClusterLevel.VERIFIED_REPLICAS);
-        if (!hasGoneBack && !SkippedEpochs.haveDiverged(quorum.image(), image)) quorum.publish(image);
+    private void onImage(ClusterImage image, ClusterImage base, int sender, boolean isOfController) {
+        boolean hasDiverged =
+                SkippedEpochs.haveDiverged(quorum.image(), image) || SingleVoter.mayHaveGoneBack(base, image, sender);
+        if (!hasDiverged) quorum.publish(image);
         else if (isOfController) quorum.onDiverged();
-    }
-
-    private static boolean hasOneVoter(ClusterImage image) {
-        return image.properties().voters().size() == 1;
     }
 
     private static byte[] bytes(ByteBuffer buffer) {

@@ -9,10 +9,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -44,20 +48,26 @@ class OnlyVoterSnapshotScenario {
     void whatItStoresAloneReplacesNothingAndIsKept(int nodesInSnapshot) throws Exception {
         create("orders", 1);
         create("local", 1);
+        create("moving", 1);
         growTo(nodesInSnapshot);
         takeSnapshot();
         write("orders", "before the growth");
         growTo(3);
         move("orders", 1, 2, 3);
-        stop(3, 2, 1);
+        stop(3);
+        startMove("moving", 1, 2, 3);
+        Await.until("a second copy", () -> isInSync("moving", 2));
+        stop(2, 1);
 
         cluster.restore(1, snapshot);
         start(1);
         write("orders", "alone", "still alone");
         write("local", "alone");
+        write("moving", "alone");
         start(2, 3);
 
         assertSetAside(cluster.dataDir(1), "orders", "still alone");
+        assertSetAside(cluster.dataDir(1), "moving", "alone");
         move("orders", 1);
         assertEquals(List.of("first", "before the growth"), read("orders"));
         assertEquals(List.of("first", "alone"), read("local"));
@@ -136,22 +146,35 @@ class OnlyVoterSnapshotScenario {
     }
 
     private void create(String topic, Integer... replicas) throws Exception {
-        try (var admin = TestTopics.admin(cluster.bootstrap())) {
-            TestTopics.get(admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas)))))
-                    .all());
-        }
+        ask(admin -> admin.createTopics(List.of(new NewTopic(topic, Map.of(0, List.of(replicas)))))
+                .all());
         write(topic, "first");
     }
 
     private void move(String topic, Integer... replicas) {
+        startMove(topic, replicas);
+        Await.until(
+                "the end of the move",
+                () -> ask(admin -> admin.listPartitionReassignments(Set.of(new TopicPartition(topic, 0)))
+                                .reassignments())
+                        .isEmpty());
+    }
+
+    private void startMove(String topic, Integer... replicas) {
         var target = Optional.of(new NewPartitionReassignment(List.of(replicas)));
+        ask(admin -> admin.alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), target))
+                .all());
+    }
+
+    private boolean isInSync(String topic, int node) {
+        return ask(admin -> admin.describeTopics(List.of(topic)).allTopicNames()).values().stream()
+                .flatMap(description -> description.partitions().getFirst().isr().stream())
+                .anyMatch(replica -> replica.id() == node);
+    }
+
+    private <T> T ask(Function<Admin, KafkaFuture<T>> request) {
         try (var admin = TestTopics.admin(cluster.bootstrap())) {
-            TestTopics.get(admin.alterPartitionReassignments(Map.of(new TopicPartition(topic, 0), target))
-                    .all());
-            Await.until(
-                    "the end of the move",
-                    () -> TestTopics.get(admin.listPartitionReassignments().reassignments())
-                            .isEmpty());
+            return TestTopics.get(request.apply(admin));
         }
     }
 

@@ -75,7 +75,7 @@ public final class Controller {
             case LinkCommand link -> links.decide(image, link);
             case HashImage() -> ClusterRules.hashImage(image);
             case AllocateNodeId allocate -> NodeRules.allocateId(image, allocate);
-            case RegisterNode register -> NodeRules.register(image, register);
+            case RegisterNode register -> NodeRules.register(image, register, nowMs);
             case ActivateNode activate -> NodeRules.activate(image, activate);
             case FenceNode fence -> NodeRules.fence(image, fence);
             case ResignNode resignation -> NodeRules.resign(image, resignation);
@@ -85,7 +85,7 @@ public final class Controller {
             case ReportLostReplicas report -> LostReplicas.report(image, report);
             case ReportReturnedReplicas report -> LostReplicas.restore(image, report);
             case RequestComparison request -> ReplicaComparisonRules.request(image, request);
-            case ElectByLogs elect -> ReplicaComparisonRules.elect(image, elect, nowMs);
+            case ElectByLogs elect -> ReplicaComparisonRules.elect(image, elect);
             case ElectLeaders elect -> LeaderElections.elect(image, elect);
             case ReassignPartitions reassign ->
                 BalancingMoves.keepFactors(image, ReassignmentRules.reassign(image, reassign));
@@ -94,7 +94,7 @@ public final class Controller {
             case AddDeadLetterSources add -> deadLetterSources.add(image, add);
             case ReportScannedDeadLetters report -> DeadLetterSourceRules.onScanned(image, report);
             case DeleteTopics delete -> TopicDeletion.delete(image, delete);
-            case CreatePartitions create -> PartitionCreation.create(image, create);
+            case CreatePartitions create -> PartitionCreation.create(image, create, nowMs);
             case AlterConfigs alter ->
                 ReplicationFactorChange.addTo(
                         image, ConfigChangeEffects.addTo(image, configChanges.alter(image, alter)));

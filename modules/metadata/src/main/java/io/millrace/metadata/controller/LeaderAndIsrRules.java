@@ -122,9 +122,7 @@ final class LeaderAndIsrRules {
 
     private PartitionState withUnverified(
             Topic topic, PartitionState state, Set<Integer> complete, Collection<Integer> replicas) {
-        // a recovery has given up the records of the replicas that are not eligible
-        boolean isRecovered = !state.hasLeader() && state.verification().uncleanEpoch() == state.leaderEpoch();
-        boolean canCompare = (isRecovered ? complete : state.replicas()).size() > 1
+        boolean canCompare = (state.awaitsLeaderAfterRecovery() ? complete : state.replicas()).size() > 1
                 && image.level().includes(ClusterLevel.VERIFIED_REPLICAS);
         var verification = canCompare ? state.verification().withUnverified(replicas) : state.verification();
         var inSync =

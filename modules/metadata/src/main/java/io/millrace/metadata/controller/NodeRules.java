@@ -25,6 +25,7 @@ import io.millrace.metadata.image.Topic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ final class NodeRules {
         return new ControllerResult(List.of(new NodeIdAllocated((int) next)), new AssignedNodeId((int) next));
     }
 
-    static ControllerResult register(ClusterImage image, RegisterNode command) {
+    static ControllerResult register(ClusterImage image, RegisterNode command, long nowMs) {
         int id = command.id();
         if (id < 0)
             return ControllerResult.responseOnly(new Refused(Errors.INVALID_REQUEST, "Invalid negative broker ID."));
@@ -75,13 +76,14 @@ final class NodeRules {
             return ControllerResult.responseOnly(duplicateIdError(id));
 
         var node = node(command, previous, NodeState.FENCED);
-        return changeNode(image, node, (isrRules, topic, state) -> {
+        Rule restart = (isrRules, topic, state) -> {
             if (diskLost) return isrRules.withLostReplica(topic, state, id);
             boolean maybeLostRecords = !command.hasLostNothing() && acknowledgesBeforeFsync(image, topic, command);
             return maybeLostRecords && hasOtherCompleteReplica(state, id)
                     ? isrRules.withLostReplica(topic, state, id)
                     : isrRules.withUnverified(topic, state, List.of(id));
-        });
+        };
+        return changeNode(image, node, restart, state -> SingleVoter.onRegistered(image, id, state, nowMs));
     }
 
     private static Refused removedError(int id) {
@@ -174,6 +176,12 @@ final class NodeRules {
     /// Registers the changed node and applies `rule` to its partitions. Those that it has not confirmed leave a
     /// fenced node.
     private static ControllerResult changeNode(ClusterImage image, Node node, Rule rule) {
+        return changeNode(image, node, rule, UnaryOperator.identity());
+    }
+
+    /// @param lastStep applied to every partition of the cluster
+    private static ControllerResult changeNode(
+            ClusterImage image, Node node, Rule rule, UnaryOperator<PartitionState> lastStep) {
         var registered = new NodeRegistered(node);
         var imageAfter = image.after(List.of(registered), image.index());
         var isrRules = new LeaderAndIsrRules(imageAfter);
@@ -181,9 +189,9 @@ final class NodeRules {
         var records = new ArrayList<MetadataRecord>();
         if (!node.equals(image.node(node.id()).orElse(null))) records.add(registered);
         records.addAll(isrRules.applyToAll((topic, state) -> {
-            if (!state.replicas().contains(node.id())) return state;
+            if (!state.replicas().contains(node.id())) return lastStep.apply(state);
             var moved = node.isFenced() ? unconfirmed.move(state) : Optional.<PartitionState>empty();
-            return moved.orElseGet(() -> rule.next(isrRules, topic, state));
+            return lastStep.apply(moved.orElseGet(() -> rule.next(isrRules, topic, state)));
         }));
         return new ControllerResult(records, new Done());
     }

@@ -20,7 +20,7 @@ final class PartitionCreation {
 
     private PartitionCreation() {}
 
-    static ControllerResult create(ClusterImage image, CreatePartitions command) {
+    static ControllerResult create(ClusterImage image, CreatePartitions command, long nowMs) {
         var placement = new ReplicaPlacement(image, command.seed());
         var records = new ArrayList<MetadataRecord>();
         var results = new ArrayList<GrownTopic>();
@@ -47,6 +47,9 @@ final class PartitionCreation {
                                     requested.topic() + " is a mirror: add the partitions at its source.")
                             : create(image, requested, placement, records));
         }
+        records.replaceAll(record -> record instanceof PartitionCreated(var topic, int index, var state)
+                ? new PartitionCreated(topic, index, SingleVoter.onAdded(image, state, nowMs))
+                : record);
         duplicates.forEach(name -> results.add(new GrownTopic(name, Errors.INVALID_REQUEST, "Duplicate topic name.")));
         return new ControllerResult(
                 command.validateOnly() ? List.of() : records, new PartitionsCreated(List.copyOf(results)));

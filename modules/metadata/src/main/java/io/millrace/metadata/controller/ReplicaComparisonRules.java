@@ -32,7 +32,7 @@ final class ReplicaComparisonRules {
         return decisions.result();
     }
 
-    static ControllerResult elect(ClusterImage image, ElectByLogs command, long nowMs) {
+    static ControllerResult elect(ClusterImage image, ElectByLogs command) {
         var isrRules = new LeaderAndIsrRules(image);
         var decisions = new PartitionDecisions(image);
         for (var result : command.partitions()) {
@@ -42,13 +42,7 @@ final class ReplicaComparisonRules {
                 if (result.leader() != PartitionState.NO_LEADER
                         && !isrRules.eligibility().isLive(result.leader()))
                     return new Decision(Errors.INELIGIBLE_REPLICA, state);
-                var next = isrRules.withComparedLogs(topic, state, result);
-                // if the only voter has an older disk, an absent replica knows later epochs
-                boolean mayReuseEpochs = image.properties().voters().size() == 1
-                        && !next.verification().uncompared().isEmpty();
-                return new Decision(
-                        Errors.NONE,
-                        mayReuseEpochs ? SkippedEpochs.skip(next, SkippedEpochs.clockSeconds(nowMs)) : next);
+                return new Decision(Errors.NONE, isrRules.withComparedLogs(topic, state, result));
             });
         }
         return decisions.result();

@@ -134,6 +134,11 @@ public record PartitionState(
         return uncleanEpoch >= 0 && (lastEpoch < uncleanEpoch || lastEpoch > leaderEpoch);
     }
 
+    /// Whether a recovery has given up the records of the replicas that are not eligible, and no epoch has followed.
+    public boolean awaitsLeaderAfterRecovery() {
+        return !hasLeader() && verification.uncleanEpoch() == leaderEpoch;
+    }
+
     public boolean hasLeader() {
         return leader != NO_LEADER;
     }

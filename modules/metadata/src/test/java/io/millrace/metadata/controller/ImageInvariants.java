@@ -41,12 +41,37 @@ final class ImageInvariants {
                 invariants.check(topic, state);
                 if (former == null || i >= former.partitions().size()) continue;
                 var formerState = former.partitions().get(i);
-                check(formerState, state, anyLeader, command instanceof ResetCorruptReplicas);
+                boolean hasSkipped = isRestartOfOnlyVoter(before, now) && !state.awaitsLeaderAfterRecovery();
+                check(
+                        formerState,
+                        hasSkipped ? withoutSkip(state) : state,
+                        anyLeader,
+                        command instanceof ResetCorruptReplicas);
                 if (!(command instanceof RegisterNode)) checkCompleteReplicaRemains(formerState, state);
                 if (!(command instanceof UnregisterNode)) invariants.checkReassignment(topic, formerState, state);
             }
         }
         invariants.checkNodes(before);
+    }
+
+    private static boolean isRestartOfOnlyVoter(ClusterImage before, ClusterImage now) {
+        return before.nodes().stream()
+                .filter(node -> SingleVoter.isOnlyVoter(before, node.id()))
+                .anyMatch(voter -> now.node(voter.id())
+                        .filter(node -> !node.incarnation().equals(voter.incarnation()))
+                        .isPresent());
+    }
+
+    private static PartitionState withoutSkip(PartitionState state) {
+        return new PartitionState(
+                state.replicas(),
+                state.inSync(),
+                state.eligibleLeaders(),
+                state.leader(),
+                state.leaderEpoch() - SkippedEpochs.MIN_EPOCH_GAP,
+                state.partitionEpoch() - 1,
+                state.move(),
+                state.verification());
     }
 
     private void check(Topic topic, PartitionState state) {

@@ -45,8 +45,8 @@ final class OldCopies {
                 needed.add(copy);
             } else {
                 LOG.warn(
-                        "{} is kept, but not served: this node has another copy of the partition. Delete it if its"
-                                + " records are not needed",
+                        "{} is kept, but not served: this node does not expect the partition there. If a disk was"
+                                + " restored, it may have records that the cluster lacks; otherwise delete it",
                         copy.dir());
             }
         }

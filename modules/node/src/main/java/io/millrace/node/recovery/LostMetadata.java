@@ -13,7 +13,9 @@ import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.Quorum;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,8 +55,9 @@ public final class LostMetadata {
             boolean isLost =
                     saved.isPresent() || own.index() > current.index() || SkippedEpochs.haveDiverged(own, current);
             if (isLost && isOnlyVoter(own)) {
+                registration.reportLoss(unfinishedCopies(current));
                 // its epochs are also those of other records
-                setAside(directories, current, state -> !state.original().equals(List.of(nodeId)));
+                setAside(directories, current, state -> !state.replicas().equals(List.of(nodeId)));
             } else if (isLost || (current.properties().voters().size() == 1 && !isOnlyVoter(current))) {
                 // nothing confirms the word of a single voter
                 setAside(directories, current, state -> !state.replicas().contains(nodeId));
@@ -70,6 +73,15 @@ public final class LostMetadata {
 
     private boolean isOnlyVoter(ClusterImage image) {
         return image.properties().voters().equals(List.of(nodeId));
+    }
+
+    /// The partitions that are being copied from their only replica, on this node. They must not go on empty.
+    private List<PartitionId> unfinishedCopies(ClusterImage image) {
+        var partitions = partitions(image);
+        partitions
+                .values()
+                .removeIf(state -> !state.isReassigning() || !state.original().equals(List.of(nodeId)));
+        return List.copyOf(partitions.keySet());
     }
 
     private static void requireVoters(ClusterImage own, ClusterImage current) throws StartupException {
@@ -97,15 +109,20 @@ public final class LostMetadata {
 
     private static List<DisputedEpoch> laterEpochs(ClusterImage lost, ClusterImage current) {
         var later = new ArrayList<DisputedEpoch>();
-        for (var topic : lost.topics()) {
-            for (int index = 0; index < topic.partitions().size(); index++) {
-                var id = new PartitionId(topic.id(), index);
-                int epoch = topic.partitions().get(index).leaderEpoch();
-                if (current.partition(id)
-                        .filter(state -> state.leaderEpoch() < epoch)
-                        .isPresent()) later.add(new DisputedEpoch(id, epoch));
-            }
-        }
+        partitions(lost).forEach((id, state) -> {
+            int epoch = state.leaderEpoch();
+            if (current.partition(id).filter(now -> now.leaderEpoch() < epoch).isPresent())
+                later.add(new DisputedEpoch(id, epoch));
+        });
         return later;
+    }
+
+    private static Map<PartitionId, PartitionState> partitions(ClusterImage image) {
+        var states = new LinkedHashMap<PartitionId, PartitionState>();
+        for (var topic : image.topics())
+            for (int index = 0; index < topic.partitions().size(); index++)
+                states.put(
+                        new PartitionId(topic.id(), index), topic.partitions().get(index));
+        return states;
     }
 }
