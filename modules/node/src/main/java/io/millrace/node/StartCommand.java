@@ -72,7 +72,10 @@ final class StartCommand {
                 "stop");
         Runtime.getRuntime().addShutdownHook(hook);
         // the cluster has removed this node: shut down in order, with an exit code for failure
-        var _ = node.removed().thenRun(() -> new Thread(() -> System.exit(1), "removed").start());
+        var _ = node.removed().thenRun(() -> {
+            // the other quorum does not know a node that is about to start again
+            if (!node.recovered().isDone()) new Thread(() -> System.exit(1), "removed").start();
+        });
         var _ = node.recovered().thenRun(ending::countDown);
         ending.await();
         try {

@@ -176,8 +176,11 @@ final class MetadataFetcher {
     }
 
     private void onImage(ClusterImage image, ClusterImage base, int sender, boolean isOfController) {
-        boolean hasDiverged =
-                SkippedEpochs.haveDiverged(quorum.image(), image) || SingleVoter.mayHaveGoneBack(base, image, sender);
+        boolean hasDiverged = SkippedEpochs.haveDiverged(quorum.image(), image)
+                || SingleVoter.hasGoneBack(base, image, sender)
+                || (image.index() > quorum.image().index()
+                        && SkippedEpochs.mayHaveLostReplica(
+                                quorum.image(), image, quorum.peers().nodeId()));
         if (!hasDiverged) quorum.publish(image);
         else if (isOfController) quorum.onDiverged();
     }

@@ -94,7 +94,7 @@ public final class Controller {
             case AddDeadLetterSources add -> deadLetterSources.add(image, add);
             case ReportScannedDeadLetters report -> DeadLetterSourceRules.onScanned(image, report);
             case DeleteTopics delete -> TopicDeletion.delete(image, delete);
-            case CreatePartitions create -> PartitionCreation.create(image, create, nowMs);
+            case CreatePartitions create -> PartitionCreation.create(image, create);
             case AlterConfigs alter ->
                 ReplicationFactorChange.addTo(
                         image, ConfigChangeEffects.addTo(image, configChanges.alter(image, alter)));

@@ -20,7 +20,7 @@ final class PartitionCreation {
 
     private PartitionCreation() {}
 
-    static ControllerResult create(ClusterImage image, CreatePartitions command, long nowMs) {
+    static ControllerResult create(ClusterImage image, CreatePartitions command) {
         var placement = new ReplicaPlacement(image, command.seed());
         var records = new ArrayList<MetadataRecord>();
         var results = new ArrayList<GrownTopic>();
@@ -47,9 +47,6 @@ final class PartitionCreation {
                                     requested.topic() + " is a mirror: add the partitions at its source.")
                             : create(image, requested, placement, records));
         }
-        records.replaceAll(record -> record instanceof PartitionCreated(var topic, int index, var state)
-                ? new PartitionCreated(topic, index, SingleVoter.onAdded(image, state, nowMs))
-                : record);
         duplicates.forEach(name -> results.add(new GrownTopic(name, Errors.INVALID_REQUEST, "Duplicate topic name.")));
         return new ControllerResult(
                 command.validateOnly() ? List.of() : records, new PartitionsCreated(List.copyOf(results)));
@@ -77,7 +74,7 @@ final class PartitionCreation {
             case Placed(var partitions) -> {
                 int first = topic.partitions().size();
                 for (int i = 0; i < partitions.size(); i++) {
-                    var state = partitions.get(i);
+                    var state = SkippedEpochs.ofAdded(image, topic, partitions.get(i));
                     int min = MinInSyncReplicas.of(image, topic.name(), state);
                     records.add(new PartitionCreated(topic.id(), first + i, state.withInitialEligibleLeaders(min)));
                 }

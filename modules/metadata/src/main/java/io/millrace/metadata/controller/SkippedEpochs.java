@@ -5,8 +5,10 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
+import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -48,6 +50,38 @@ public final class SkippedEpochs {
         records.add(new ProducerIdsAllocated(node, nextId + (term - lastTerm) * PRODUCER_IDS_PER_TERM));
         records.addAll(new LeaderAndIsrRules(image).applyToAll((_, state) -> skip(state, Math.toIntExact(term))));
         return records;
+    }
+
+    /// The first state of a partition that is added to a topic. If the topic has skipped epochs, an absent node may
+    /// have
+    /// a partition of the same number that the quorum has lost.
+    static PartitionState ofAdded(ClusterImage image, Topic topic, PartitionState state) {
+        int epoch = topic.partitions().getFirst().leaderEpoch();
+        boolean mayExist = epoch >= MIN_EPOCH_GAP
+                && image.level().includes(ClusterLevel.VERIFIED_REPLICAS)
+                && !image.links().isReadOnly(topic.id())
+                && image.nodes().stream().anyMatch(Node::isFenced);
+        return mayExist ? state.inEpoch(epoch) : state;
+    }
+
+    /// Whether the quorum may have lost the assignment of a replica to `node`, instead of moving the replica away: it
+    /// has
+    /// skipped epochs since `own`.
+    public static boolean mayHaveLostReplica(ClusterImage own, ClusterImage current, int node) {
+        for (var topic : own.topics()) {
+            for (int index = 0; index < topic.partitions().size(); index++) {
+                var before = topic.partitions().get(index);
+                var now = current.partition(new PartitionId(topic.id(), index)).orElse(before);
+                if (before.replicas().contains(node) && !now.replicas().contains(node) && hasSkipped(before, now))
+                    return true;
+            }
+        }
+        return false;
+    }
+
+    /// Every other change raises the partition epoch at least as much as the leader epoch.
+    private static boolean hasSkipped(PartitionState before, PartitionState now) {
+        return now.leaderEpoch() - before.leaderEpoch() > now.partitionEpoch() - before.partitionEpoch();
     }
 
     /// Whether two committed images cannot be of the same log: `own` has entries that a quorum lost before it

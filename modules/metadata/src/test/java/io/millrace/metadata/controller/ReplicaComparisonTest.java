@@ -8,12 +8,9 @@ import io.millrace.metadata.controller.ClusterCommand.SetVoters;
 import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
 import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
 import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
-import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
-import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
-import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Verification;
@@ -234,33 +231,6 @@ class ReplicaComparisonTest {
 
         assertEquals(2, state().leader());
         assertTrue(state().leaderEpoch() > 500);
-    }
-
-    @Test
-    void aReplicaIsNotGivenUpOnTheWordOfARestartedOnlyVoter() {
-        List.of(1, 2, 3).forEach(cluster::activate);
-        cluster.execute(new SetVoters(List.of(3)));
-        var own = cluster.image();
-        var moved = new PartitionChanged(
-                ORDERS.topicId(), 0, PartitionState.ofReplicas(List.of(3)).inEpoch(500));
-        assertFalse(SingleVoter.mayHaveGoneBack(own, own.after(List.of(moved), own.index() + 1), 3));
-
-        restart(3);
-        assertFalse(SingleVoter.mayHaveGoneBack(own, cluster.image(), 3));
-        cluster.apply(List.of(moved));
-        assertTrue(SingleVoter.mayHaveGoneBack(own, cluster.image(), 3));
-    }
-
-    @Test
-    void theOnlyVoterAddsAPartitionInAnEpochThatNoAbsentNodeKnows() {
-        cluster.execute(new SetVoters(List.of(3)));
-        cluster.activate(3);
-
-        execute(new CreatePartitions(List.of(new NewPartitions("orders", 2, List.of(List.of(3, 2, 1)))), 0, false));
-
-        var added =
-                cluster.image().partition(new PartitionId(ORDERS.topicId(), 1)).orElseThrow();
-        assertTrue(added.leaderEpoch() >= SkippedEpochs.MIN_EPOCH_GAP);
     }
 
     private void restart(int... nodes) {

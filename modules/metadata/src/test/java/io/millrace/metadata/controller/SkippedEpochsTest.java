@@ -1,11 +1,17 @@
 package io.millrace.metadata.controller;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.controller.ClusterCommand.AllocateProducerIds;
 import io.millrace.metadata.controller.ClusterCommand.SetVoters;
+import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
+import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.PartitionId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +47,34 @@ class SkippedEpochsTest {
         assertTrue(SkippedEpochs.haveDiverged(lost.image(), skippedAt(common.index() + 1)));
         assertFalse(SkippedEpochs.haveDiverged(common, skippedAt(common.index() + 1)));
         assertFalse(SkippedEpochs.haveDiverged(lost.image(), common));
+    }
+
+    @Test
+    void aReplicaThatIsGoneAfterASkipMayBeLostInsteadOfMoved() {
+        var before = common.topic("orders").orElseThrow().partitions().getFirst();
+        var move = new PartitionChanged(
+                TestController.id("orders"),
+                0,
+                PartitionState.ofReplicas(List.of(4)).asSuccessorOf(before));
+        var moved = common.after(List.of(move), common.index() + 1);
+
+        assertTrue(SkippedEpochs.mayHaveLostReplica(moved, skippedAt(1_000), 4));
+        assertFalse(SkippedEpochs.mayHaveLostReplica(common, moved, 3));
+        assertFalse(SkippedEpochs.mayHaveLostReplica(common, skippedAt(1_000), 3));
+    }
+
+    @Test
+    void aPartitionThatIsAddedAgainBeginsInALaterEpoch() {
+        var added = new PartitionId(TestController.id("orders"), 1);
+        var command =
+                new CreatePartitions(List.of(new NewPartitions("orders", 2, List.of(List.of(3, 2, 1)))), 0, false);
+        var first = lost.image().after(lost.decide(command).records(), 1_000);
+
+        lost.apply(SkippedEpochs.of(lost.image(), 1, 101));
+        lost.execute(command);
+
+        assertEquals(0, first.partition(added).orElseThrow().leaderEpoch());
+        assertEquals(101, lost.image().partition(added).orElseThrow().leaderEpoch());
     }
 
     /// A running node would take the topic for deleted.

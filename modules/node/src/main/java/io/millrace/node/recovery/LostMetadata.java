@@ -52,8 +52,10 @@ public final class LostMetadata {
             var saved = files.readLost();
             var own = saved.orElseGet(files::copiedImage);
             if (saved.isEmpty()) requireVoters(own, current);
-            boolean isLost =
-                    saved.isPresent() || own.index() > current.index() || SkippedEpochs.haveDiverged(own, current);
+            boolean isLost = saved.isPresent()
+                    || own.index() > current.index()
+                    || SkippedEpochs.haveDiverged(own, current)
+                    || SkippedEpochs.mayHaveLostReplica(own, current, nodeId);
             if (isLost && isOnlyVoter(own)) {
                 registration.reportLoss(unfinishedCopies(current));
                 // its epochs are also those of other records
