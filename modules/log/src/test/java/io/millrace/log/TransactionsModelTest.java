@@ -95,6 +95,10 @@ class TransactionsModelTest {
                     case 6, 7 -> rig.work.runCommitsAndSyncs();
                     case 8, 9, 10 -> log.write();
                     case 11, 12, 13, 14 -> commit();
+                    case 15 -> {
+                        rig.clock.advance(log.config().producerExpiryMs());
+                        trim();
+                    }
                     default -> append();
                 }
                 check();

@@ -50,8 +50,8 @@ final class TransactionRecovery {
         if (!partitionDir.checkpoints().hasHighWatermark(partitionDir.name())) return;
         long known = partitionDir.checkpoints().highWatermark(partitionDir.name());
         long committed = Math.max(known, segments.getFirst().baseOffset());
-        if (committed >= recoveryPoint) return;
-        if (!producers.hasTransactions() || !hasMarkerSince(committed)) return;
+        // `producers` is no sign of markers: their producers may have expired
+        if (committed >= recoveryPoint || !hasMarkerSince(committed)) return;
         var earlier = new ProducerStateTable(partitionDir.clock());
         long from = snapshots.restore(earlier, segments, committed);
         BatchHeaderReplay.replay(

@@ -16,6 +16,11 @@ class ClusterRegressionTest {
     }
 
     @Test
+    void anUncommittedMarkerOfAnExpiredProducerHoldsBackReaders() {
+        assertDoesNotThrow(() -> Scenario.EXPIRY.run(42, null));
+    }
+
+    @Test
     void aFormerLeaderDoesNotWinByItsUncommittedEpoch() {
         assertDoesNotThrow(() -> Scenario.REMOVALS.run(108, null));
     }
