@@ -105,6 +105,9 @@ class Workload {
                 "all",
                 "linger.ms",
                 1,
+                // on a slow machine, records would time out in a longer queue
+                "buffer.memory",
+                2 << 20,
                 "delivery.timeout.ms",
                 seconds * 1000,
                 "request.timeout.ms",

@@ -29,8 +29,8 @@ trap cleanup EXIT
 
 client() {
     local what="$1"; shift
-    "$JAVA" -cp "$WORK/classes:$MILLRACE/lib/*" -Xmx256m -Dtinylog.level=off Workload "$what" "127.0.0.1:$PORT" "$@" \
-        2>>"$WORK/client.log"
+    "$JAVA" -cp "$WORK/classes:$MILLRACE/lib/*" -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dtinylog.level=off \
+        Workload "$what" "127.0.0.1:$PORT" "$@" 2>>"$WORK/client.log"
 }
 
 # Mounts a new ext4 file system of this size at $WORK/disk.
