@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -66,8 +67,8 @@ class OnlyVoterSnapshotScenario {
         write("moving", "alone");
         start(2, 3);
 
-        assertSetAside(cluster.dataDir(1), "orders", "still alone");
-        assertSetAside(cluster.dataDir(1), "moving", "alone");
+        assertSetAside(cluster.dataDir(1), "orders-0", "still alone");
+        assertSetAside(cluster.dataDir(1), "moving-0", "alone");
         move("orders", 1);
         assertEquals(List.of("first", "before the growth"), read("orders"));
         assertEquals(List.of("first", "alone"), read("local"));
@@ -79,12 +80,19 @@ class OnlyVoterSnapshotScenario {
         growTo(2);
         create("orders", 1, 2);
         create("moved", 1);
+        create("again", 1);
+        create("grown", 2);
         takeSnapshot();
         for (int epochs = 0; epochs < 5; epochs++) {
             move("orders", 2, 1);
             move("orders", 1, 2);
         }
         move("moved", 2);
+        move("again", 2);
+        write("again", "late");
+        ask(admin -> admin.createPartitions(Map.of("grown", NewPartitions.increaseTo(2, List.of(List.of(2)))))
+                .all());
+        write(new TopicPartition("grown", 1), "late");
         write("orders", "late");
         write("moved", "late");
         if (!keepsRunning) stop(2);
@@ -92,16 +100,20 @@ class OnlyVoterSnapshotScenario {
 
         cluster.restore(1, snapshot);
         start(1);
-        if (!keepsRunning) start(2);
+        if (!keepsRunning) {
+            startMove("again", 2);
+            start(2);
+        }
 
-        assertSetAside(cluster.dataDir(1).resolveSibling("."), "moved", "late");
+        for (var partition : List.of("moved-0", "again-0", "grown-1"))
+            assertSetAside(cluster.dataDir(1).resolveSibling("."), partition, "late");
         cluster.run("cluster", "wait", "--timeout", "2m");
         write("orders", "new");
         move("orders", 1);
         assertEquals(List.of("first", "late", "new"), read("orders"));
     }
 
-    private void assertSetAside(Path below, String topic, String value) {
+    private void assertSetAside(Path below, String partition, String value) {
         var kept = Await.value("a directory that is set aside", Await.DEFAULT_TIMEOUT, () -> {
             try (var find = ChildProcess.start(
                     "find",
@@ -113,7 +125,7 @@ class OnlyVoterSnapshotScenario {
                             "-maxdepth",
                             "2",
                             "-name",
-                            topic + "-0.*-stray"))) {
+                            partition + ".*-stray"))) {
                 return find.awaitSuccess().lines().stream().findFirst();
             }
         });
@@ -179,10 +191,15 @@ class OnlyVoterSnapshotScenario {
     }
 
     private void write(String topic, String... values) throws Exception {
+        write(new TopicPartition(topic, 0), values);
+    }
+
+    private void write(TopicPartition partition, String... values) throws Exception {
         Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap());
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (var value : values)
-                producer.send(new ProducerRecord<>(topic, value)).get();
+                producer.send(new ProducerRecord<>(partition.topic(), partition.partition(), "key", value))
+                        .get();
         }
     }
 

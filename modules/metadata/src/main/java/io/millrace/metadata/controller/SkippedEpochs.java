@@ -72,8 +72,11 @@ public final class SkippedEpochs {
             for (int index = 0; index < topic.partitions().size(); index++) {
                 var before = topic.partitions().get(index);
                 var now = current.partition(new PartitionId(topic.id(), index)).orElse(before);
-                if (before.replicas().contains(node) && !now.replicas().contains(node) && hasSkipped(before, now))
-                    return true;
+                boolean isGone =
+                        before.replicas().contains(node) && !now.replicas().contains(node);
+                boolean isAddedAgain =
+                        before.original().contains(node) && now.adding().contains(node);
+                if ((isGone || isAddedAgain) && hasSkipped(before, now)) return true;
             }
         }
         return false;

@@ -60,7 +60,9 @@ public final class LostMetadata {
                 registration.reportLoss(unfinishedCopies(current));
                 // its epochs are also those of other records
                 setAside(directories, current, state -> !state.replicas().equals(List.of(nodeId)));
-            } else if (isLost || (current.properties().voters().size() == 1 && !isOnlyVoter(current))) {
+            } else if (isLost) {
+                setAside(directories, current, state -> !isReliedOn(state));
+            } else if (current.properties().voters().size() == 1 && !isOnlyVoter(current)) {
                 // nothing confirms the word of a single voter
                 setAside(directories, current, state -> !state.replicas().contains(nodeId));
             }
@@ -71,6 +73,11 @@ public final class LostMetadata {
         } catch (IOException e) {
             throw DataDirSetup.startupException(files.dataDir(), e);
         }
+    }
+
+    /// Otherwise the replica of this node would be deleted, or truncated as the target of a move.
+    private boolean isReliedOn(PartitionState state) {
+        return state.original().contains(nodeId) || state.eligibleLeaders().contains(nodeId);
     }
 
     private boolean isOnlyVoter(ClusterImage image) {
@@ -99,8 +106,13 @@ public final class LostMetadata {
             throws IOException {
         for (var directory : directories.all()) {
             for (var stored : directory.storedPartitions()) {
-                var state = image.partition(new PartitionId(stored.topicId(), stored.partition()));
-                if (state.filter(isInDoubt).isEmpty()) continue;
+                var topic = image.topic(stored.topicId());
+                // a forgotten topic id is never used again, but the number of a forgotten partition is
+                if (topic.isEmpty()
+                        || topic.get()
+                                .partition(stored.partition())
+                                .filter(isInDoubt.negate())
+                                .isPresent()) continue;
                 var path = directory.setAside(stored);
                 LOG.warn("""
                         partition {}-{} is set aside in {}. If a disk was restored from a snapshot, it may have records \
