@@ -25,6 +25,7 @@ import io.millrace.net.EventLoopGroup;
 import io.millrace.node.cluster.ClusterMetrics;
 import io.millrace.node.cluster.JoinOptions;
 import io.millrace.node.cluster.LogDirectoryReports;
+import io.millrace.node.cluster.LostMetadata;
 import io.millrace.node.cluster.NodeCredentials;
 import io.millrace.node.cluster.NodeRegistration;
 import io.millrace.node.cluster.PeerNetwork;
@@ -42,7 +43,6 @@ import io.millrace.node.partition.DecompressionLimit;
 import io.millrace.node.partition.LogDirUsage;
 import io.millrace.node.partition.PartitionTasks;
 import io.millrace.node.recovery.Generation;
-import io.millrace.node.recovery.LostMetadata;
 import io.millrace.node.recovery.MetadataCopier;
 import io.millrace.node.recovery.RecoveryFiles;
 import io.millrace.node.recovery.RecoveryParticipant;
@@ -221,7 +221,7 @@ final class NodeServer implements AutoCloseable {
         var quorum = resources.push(
                 peerNetwork.joinQuorum(new KafkaConfigSchema(config.values()), loops.control(), clock, START_TIMEOUT));
         var _ = quorum.diverged().thenRun(() -> recovered.complete(null));
-        var lostMetadata = new LostMetadata(recoveryFiles, quorum);
+        var lostMetadata = new LostMetadata(recoveryFiles, quorum, config.nodeId());
         resources.push(lostMetadata::saveIfDiverged);
         var recovery = new RecoveryParticipant(
                 recoveryFiles,

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// |---|---|
 /// | `cluster.recovery` | the [Generation] of the node |
 /// | `metadata.copy` | the metadata, while the node has no Raft log with it |
-/// | `metadata.lost` | metadata that the quorum has lost, until [LostMetadata] has checked the replicas |
+/// | `metadata.lost` | metadata that the quorum has lost, until the next start has checked the replicas |
 /// | `metadata.recovered` | the metadata of a new quorum, until its voter has made a Raft log of it |
 /// | `metadata.before-recovery` | the Raft log that the node had before; never read |
 ///
@@ -171,7 +171,7 @@ public final class RecoveryFiles {
     }
 
     /// The image in the copy; empty without a copy of this generation.
-    synchronized ClusterImage copiedImage() {
+    public synchronized ClusterImage copiedImage() {
         return readCopy()
                 .filter(copy -> copy.generation() == running.number())
                 .map(SurvivingMetadata::image)
@@ -179,14 +179,14 @@ public final class RecoveryFiles {
     }
 
     /// Stores the metadata of this node's Raft log, or else `current`, unless an earlier loss is still unchecked.
-    synchronized void saveLost(ClusterImage current) throws IOException {
+    public synchronized void saveLost(ClusterImage current) throws IOException {
         if (Files.exists(lostFile)) return;
         var image = log().exist() ? OfflineMetadataLog.read(log()).image() : current;
         SecretFile.write(
                 lostFile, SurvivingMetadata.committed(running, image, 0).encode());
     }
 
-    synchronized Optional<ClusterImage> readLost() throws IOException {
+    public synchronized Optional<ClusterImage> readLost() throws IOException {
         if (!Files.exists(lostFile)) return Optional.empty();
         try {
             return Optional.of(
@@ -197,7 +197,7 @@ public final class RecoveryFiles {
     }
 
     /// Deletes all metadata that the quorum has lost, also the copy: it may be ahead of the quorum.
-    synchronized void deleteLost() throws IOException {
+    public synchronized void deleteLost() throws IOException {
         deleteCopy();
         Files.deleteIfExists(lostFile);
         syncNames();

@@ -1,4 +1,4 @@
-package io.millrace.node.recovery;
+package io.millrace.node.cluster;
 
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
@@ -7,7 +7,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
-import io.millrace.node.cluster.NodeRegistration;
+import io.millrace.node.recovery.RecoveryFiles;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.Quorum;
@@ -33,10 +33,10 @@ public final class LostMetadata {
     private final Quorum quorum;
     private final int nodeId;
 
-    public LostMetadata(RecoveryFiles files, Quorum quorum) {
+    public LostMetadata(RecoveryFiles files, Quorum quorum, int nodeId) {
         this.files = files;
         this.quorum = quorum;
-        this.nodeId = files.identity().nodeId();
+        this.nodeId = nodeId;
     }
 
     /// Called before the quorum is closed, which sets a diverged Raft log aside.
@@ -71,7 +71,7 @@ public final class LostMetadata {
                 registration.reportEpochs(laterEpochs(own, current));
             files.deleteLost();
         } catch (IOException e) {
-            throw DataDirSetup.startupException(files.dataDir(), e);
+            throw DataDirSetup.startupException(directories.main().dir(), e);
         }
     }
 
