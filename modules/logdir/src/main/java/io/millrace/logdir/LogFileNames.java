@@ -34,6 +34,8 @@ public final class LogFileNames {
     public static final String TOPIC_ID_PREFIX = "topic-id.";
     /// An empty file in a partition directory that was moved here from another log directory.
     public static final String MOVE_FINISHED = "move-finished";
+    /// An empty file in a partition directory with committed records that the leader lacks.
+    public static final String CONFLICT = "conflict";
 
     private static final int OFFSET_DIGITS = 20;
 

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -135,7 +136,23 @@ final class TruncationGuard {
         });
     }
 
+    private void markConflict(Log log) {
+        try {
+            context.logDirectories().markConflict(log);
+        } catch (IOException e) {
+            LOG.error("cannot mark {} as in conflict: a move of the partition would delete it", log.dir(), e);
+        }
+    }
+
     private void reportConflict(Partition partition, long end) {
+        var log = partition.log();
+        try {
+            context.logDirectories().runOnFileThread(() -> markConflict(log));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("the conflict of {} is reported after the next fetch", partition, e);
+            conflicts.remove(partition);
+            return;
+        }
         context.metrics()
                 .gauge(
                         CONFLICT_METRIC,

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -12,12 +13,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -127,10 +131,15 @@ class OlderDiskScenario {
             assertTrue(http.send(request, BodyHandlers.ofString()).body().contains("millrace_replica_conflict{"));
         }
 
+        try (var admin = TestTopics.admin(cluster.bootstrap())) {
+            var away = Optional.of(new NewPartitionReassignment(List.of(1, 3)));
+            TestTopics.get(admin.alterPartitionReassignments(Map.of(new TopicPartition("orders", 0), away))
+                    .all());
+        }
+        assertLogged(2, "partition orders-0 is set aside");
         cluster.stop(2);
         for (int partition = 0; partition < 3; partition++) {
-            var saved = Files.move(
-                    cluster.dataDir(2).resolve("orders-" + partition), snapshot.resolve("saved-" + partition));
+            var saved = Files.move(directoryOf(2, "orders-" + partition), snapshot.resolve("saved-" + partition));
             var dump = Millrace.run(cluster.bootstrap(), "log", "dump", "--records", saved.toString());
             assertEquals(
                     10,
@@ -190,6 +199,12 @@ class OlderDiskScenario {
         try (var clone = ChildProcess.start("clone", data, command, new Millrace().environment())) {
             assertEquals(1, clone.awaitExit(Await.DEFAULT_TIMEOUT));
             assertTrue(clone.transcript().contains(reason), clone::transcript);
+        }
+    }
+
+    private Path directoryOf(int node, String partition) throws IOException {
+        try (var found = Files.newDirectoryStream(cluster.dataDir(node), partition + "{,.*-stray}")) {
+            return found.iterator().next();
         }
     }
 

@@ -82,12 +82,15 @@ class OnlyVoterSnapshotScenario {
         create("moved", 1);
         create("again", 1);
         create("grown", 2);
+        create("retained", 2);
         takeSnapshot();
         for (int epochs = 0; epochs < 5; epochs++) {
             move("orders", 2, 1);
             move("orders", 1, 2);
         }
         move("moved", 2);
+        cluster.run("config", "set", "--topic", "retained", "retention.ms=-1");
+        write("retained", "late");
         move("again", 2);
         write("again", "late");
         ask(admin -> admin.createPartitions(Map.of("grown", NewPartitions.increaseTo(2, List.of(List.of(2)))))
@@ -105,7 +108,7 @@ class OnlyVoterSnapshotScenario {
             start(2);
         }
 
-        for (var partition : List.of("moved-0", "again-0", "grown-1"))
+        for (var partition : List.of("moved-0", "again-0", "grown-1", "retained-0"))
             assertSetAside(cluster.dataDir(1).resolveSibling("."), partition, "late");
         cluster.run("cluster", "wait", "--timeout", "2m");
         write("orders", "new");

@@ -8,6 +8,7 @@ import io.millrace.log.LogCleaner;
 import io.millrace.log.directory.LogRegistry.Claim;
 import io.millrace.log.scrub.LogScrubber;
 import io.millrace.logdir.LogDirContext;
+import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
 import io.millrace.logdir.PostponedReplay;
@@ -200,9 +201,10 @@ final class LogDeletion {
         var name = deletion.name();
         var log = deletion.log();
         long delayMs = log == null ? DEFAULT_DELAY_MS : log.config().fileDeleteDelayMs();
-        var renamed =
-                logDir.path().resolve(name.renamedDirectoryName(hex(idSupplier.get()), PartitionName.DELETE_SUFFIX));
+        var id = hex(idSupplier.get());
+        var renamed = logDir.path().resolve(name.renamedDirectoryName(id, PartitionName.DELETE_SUFFIX));
         try {
+            if (log == null) keepUniqueRecords(name, id);
             logDir.disk().rename(logDir.path().resolve(name.directoryName()), renamed);
         } catch (IOException e) {
             LOG.error(NOT_RENAMED, name, e);
@@ -212,6 +214,25 @@ final class LogDeletion {
         onDeleted.accept(new PartitionId(deletion.topicId(), name.partition()));
         LOG.info("deleted partition {}; its files are removed in {} ms", name, delayMs);
         logDir.fileIoExecutor().runLater(delayMs, () -> deleteDirectory(renamed, areCheckpointsWritten));
+    }
+
+    /// Takes the records that no other replica has out of a directory whose partition may only have moved.
+    private void keepUniqueRecords(PartitionName name, String id) throws IOException {
+        var disk = logDir.disk();
+        var dir = logDir.path().resolve(name.directoryName());
+        var files = disk.list(dir);
+        boolean isInConflict = files.contains(LogFileNames.CONFLICT);
+        var unique = files.stream()
+                .filter(file -> file.endsWith(LogFileNames.TRUNCATED_SUFFIX)
+                        || (isInConflict && file.endsWith(LogFileNames.LOG_SUFFIX)))
+                .toList();
+        if (unique.isEmpty()) return;
+        var kept = dir.resolveSibling(name.renamedDirectoryName(id, LogOpener.STRAY_SUFFIX));
+        disk.createDirectories(kept);
+        disk.syncDirectory(logDir.path());
+        for (var file : unique) disk.rename(dir.resolve(file), kept.resolve(file));
+        disk.syncDirectory(kept);
+        LOG.warn("partition {} is set aside in {}, as far as it has records that its leader lacks", name, kept);
     }
 
     private static String hex(Uuid id) {

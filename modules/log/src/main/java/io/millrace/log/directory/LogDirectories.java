@@ -1,8 +1,10 @@
 package io.millrace.log.directory;
 
+import io.millrace.disk.AtomicTextFile;
 import io.millrace.log.Log;
 import io.millrace.log.directory.DirectoryAssignments.Assignment;
 import io.millrace.log.directory.LogRequest.EarlierRecords;
+import io.millrace.logdir.LogFileNames;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
@@ -209,6 +211,11 @@ public final class LogDirectories implements AutoCloseable {
     /// Runs `blocking` on a file thread of the node; see [LogDirectory#runOnFileThread].
     public void runOnFileThread(Runnable blocking) {
         main().runOnFileThread(blocking);
+    }
+
+    /// Records that a log has committed records which its leader lacks, so that a move does not delete them. Blocks.
+    public void markConflict(Log log) throws IOException {
+        AtomicTextFile.replace(of(log).disk(), log.dir().resolve(LogFileNames.CONFLICT), "");
     }
 
     /// Deletes a partition, see [LogDirectory#delete].

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class LogOpener {
 
     /// Suffix of a partition directory that is kept, but not used: for example of an earlier topic of the same name.
-    private static final String STRAY_SUFFIX = "-stray";
+    static final String STRAY_SUFFIX = "-stray";
 
     private static final Logger LOG = LoggerFactory.getLogger(LogOpener.class);
 

@@ -44,6 +44,7 @@ final class LeftoverFiles {
                 partitionDir.disk().delete(partitionDir.file(name));
             } else if (!name.equals(LogFileNames.LEADER_EPOCH_CHECKPOINT)
                     && !name.equals(LogFileNames.APPEND_TIME_CHECKPOINT)
+                    && !name.equals(LogFileNames.CONFLICT)
                     && !name.equals(LogFileNames.DELETE_HORIZON_CHECKPOINT)
                     && !name.equals(LogFileNames.PARTITION_METADATA)
                     && !name.equals(LogFileNames.SEGMENT_CHECKPOINT)

@@ -62,6 +62,7 @@ public final class LostMetadata {
                 setAside(directories, current, state -> !state.replicas().equals(List.of(nodeId)));
             } else if (isLost) {
                 setAside(directories, current, state -> !isReliedOn(state));
+                LostRetention.copyRecords(directories, own, current);
             } else if (current.properties().voters().size() == 1 && !isOnlyVoter(current)) {
                 // nothing confirms the word of a single voter
                 setAside(directories, current, state -> !state.replicas().contains(nodeId));
