@@ -43,8 +43,9 @@ public final class SkippedEpochs {
         var voters = image.properties().voters();
         if (voters.isEmpty() || !image.level().includes(ClusterLevel.VERIFIED_REPLICAS)) return List.of();
         int node = voters.getFirst();
+        long termMs = ORIGIN_MS + term * 1_000;
         // the first block may move the cluster to its own range of ids
-        var records = new ArrayList<>(ClusterRules.allocateProducerIds(image, new AllocateProducerIds(node), 0)
+        var records = new ArrayList<>(ClusterRules.allocateProducerIds(image, new AllocateProducerIds(node), termMs)
                 .records());
         long nextId = image.after(records, image.index()).properties().nextProducerId();
         records.add(new ProducerIdsAllocated(node, nextId + (term - lastTerm) * PRODUCER_IDS_PER_TERM));

@@ -1,5 +1,6 @@
 package io.millrace.node.recovery;
 
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
 import java.io.IOException;
@@ -47,6 +48,12 @@ public final class MetadataCopier implements AutoCloseable {
     private synchronized void copy() {
         if (isClosed) return;
         var image = participant.quorum().image();
+        store(image);
+        long copiedIndex = hasFailed ? 0 : image.index();
+        loop.execute(() -> copyAfter(copiedIndex));
+    }
+
+    private void store(ClusterImage image) {
         var files = participant.files();
         try {
             boolean isVoter = participant
@@ -61,12 +68,11 @@ public final class MetadataCopier implements AutoCloseable {
             if (!hasFailed) LOG.warn("cannot store the metadata for a recovery: {}", e.toString());
             hasFailed = true;
         }
-        long copiedIndex = hasFailed ? 0 : image.index();
-        loop.execute(() -> copyAfter(copiedIndex));
     }
 
     @Override
     public synchronized void close() {
+        if (!isClosed) store(participant.quorum().image());
         isClosed = true;
     }
 }
