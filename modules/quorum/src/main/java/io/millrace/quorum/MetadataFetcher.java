@@ -176,11 +176,8 @@ final class MetadataFetcher {
     }
 
     private void onImage(ClusterImage image, ClusterImage base, int sender, boolean isOfController) {
-        boolean hasDiverged = SkippedEpochs.haveDiverged(quorum.image(), image)
-                || SingleVoter.hasGoneBack(base, image, sender)
-                || (image.index() > quorum.image().index()
-                        && SkippedEpochs.mayHaveLostReplica(
-                                quorum.image(), image, quorum.peers().nodeId()));
+        boolean hasDiverged =
+                SkippedEpochs.haveDiverged(quorum.image(), image) || SingleVoter.hasGoneBack(base, image, sender);
         if (!hasDiverged) quorum.publish(image);
         else if (isOfController) quorum.onDiverged();
     }

@@ -444,10 +444,6 @@ public final class QuorumPeers {
         return log == null ? List.of() : log.state().voters();
     }
 
-    int nodeId() {
-        return context.nodeId();
-    }
-
     boolean isOnlyVoter() {
         return votersOfOwnLog().equals(List.of(context.nodeId()));
     }

@@ -207,7 +207,16 @@ final class PartitionLifecycle {
         LOG.info("this node is not a replica of partition {} any more", partition);
         slot.partition = null;
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-        context.logDirectories().runBlocking(partition.log(), Log::close, loop, _ -> onLogClosed(slot));
+        // after a skip, the quorum may have lost the assignment instead of moving the partition
+        boolean mayBeUnique = image.get()
+                .partition(slot.id)
+                .filter(state -> state.hasSkippedSince(partition.state()))
+                .isPresent();
+        LogDirectory.BlockingOperation close = log -> {
+            if (mayBeUnique) context.logDirectories().markConflict(log);
+            log.close();
+        };
+        context.logDirectories().runBlocking(partition.log(), close, loop, _ -> onLogClosed(slot));
     }
 
     /// Truncates or restarts the log of a replica on a file thread. Meanwhile the partition is not open;

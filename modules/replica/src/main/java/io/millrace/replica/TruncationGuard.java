@@ -136,18 +136,11 @@ final class TruncationGuard {
         });
     }
 
-    private void markConflict(Log log) {
-        try {
-            context.logDirectories().markConflict(log);
-        } catch (IOException e) {
-            LOG.error("cannot mark {} as in conflict: a move of the partition would delete it", log.dir(), e);
-        }
-    }
-
     private void reportConflict(Partition partition, long end) {
         var log = partition.log();
         try {
-            context.logDirectories().runOnFileThread(() -> markConflict(log));
+            context.logDirectories()
+                    .runOnFileThread(() -> context.logDirectories().markConflict(log));
         } catch (RejectedExecutionException e) {
             LOG.debug("the conflict of {} is reported after the next fetch", partition, e);
             conflicts.remove(partition);

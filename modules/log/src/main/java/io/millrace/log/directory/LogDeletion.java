@@ -232,7 +232,7 @@ final class LogDeletion {
         disk.syncDirectory(logDir.path());
         for (var file : unique) disk.rename(dir.resolve(file), kept.resolve(file));
         disk.syncDirectory(kept);
-        LOG.warn("partition {} is set aside in {}, as far as it has records that its leader lacks", name, kept);
+        LOG.warn("partition {} is set aside in {}, as far as it may have records that its leader lacks", name, kept);
     }
 
     private static String hex(Uuid id) {

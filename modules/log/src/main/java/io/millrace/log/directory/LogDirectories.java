@@ -213,9 +213,13 @@ public final class LogDirectories implements AutoCloseable {
         main().runOnFileThread(blocking);
     }
 
-    /// Records that a log has committed records which its leader lacks, so that a move does not delete them. Blocks.
-    public void markConflict(Log log) throws IOException {
-        AtomicTextFile.replace(of(log).disk(), log.dir().resolve(LogFileNames.CONFLICT), "");
+    /// Records that a log may have committed records which its leader lacks, so that a move keeps them. Blocks.
+    public void markConflict(Log log) {
+        try {
+            AtomicTextFile.replace(of(log).disk(), log.dir().resolve(LogFileNames.CONFLICT), "");
+        } catch (IOException e) {
+            LOG.error("cannot mark {} as in conflict, so a move of the partition deletes it", log.dir(), e);
+        }
     }
 
     /// Deletes a partition, see [LogDirectory#delete].

@@ -77,15 +77,10 @@ public final class SkippedEpochs {
                         before.replicas().contains(node) && !now.replicas().contains(node);
                 boolean isAddedAgain =
                         before.original().contains(node) && now.adding().contains(node);
-                if ((isGone || isAddedAgain) && hasSkipped(before, now)) return true;
+                if ((isGone || isAddedAgain) && now.hasSkippedSince(before)) return true;
             }
         }
         return false;
-    }
-
-    /// Every other change raises the partition epoch at least as much as the leader epoch.
-    private static boolean hasSkipped(PartitionState before, PartitionState now) {
-        return now.leaderEpoch() - before.leaderEpoch() > now.partitionEpoch() - before.partitionEpoch();
     }
 
     /// Whether two committed images cannot be of the same log: `own` has entries that a quorum lost before it
