@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Checks all replicas of one partition. Invariants:
@@ -28,6 +29,10 @@ final class ReplicaSetChecker {
     private final boolean isInPageCache;
     private final List<Integer> lostBefore;
     private final Map<Integer, ReplicaModel> replicas = new TreeMap<>();
+
+    /// By node: its registered directory when its replica last had lost nothing.
+    private final Map<Integer, Uuid> intactDirectories = new HashMap<>();
+
     private final Map<Integer, HostProcess> leaderByEpoch = new HashMap<>();
     private int latestEpoch = -1;
     private @Nullable HostProcess latestLeader;
@@ -174,8 +179,12 @@ final class ReplicaSetChecker {
         // a replica that has just truncated may not know yet how much of its log is durable
         if (state == null || isTruncating) return;
         for (var replica : replicas.values()) {
-            // only a comparison of the logs can show the loss, and R7 checks its result
-            if (replica.hasLostRecords(committedEnd) && !state.isVerified(replica.node())) continue;
+            var directory =
+                    image.node(replica.node()).map(node -> node.directoryId()).orElse(Uuid.ZERO_UUID);
+            if (!replica.hasLostRecords(committedEnd)) intactDirectories.put(replica.node(), directory);
+            // only a comparison of the logs can show a loss in the same directory, and R7 checks its result
+            else if (!state.isVerified(replica.node())
+                    && directory.equals(intactDirectories.getOrDefault(replica.node(), directory))) continue;
             if (isElectable(replica, state) && replica.durableEnd() < committedEnd) {
                 throw new InvariantViolation(
                         "R9", "%s lacks committed records before %d: %s".formatted(replica, committedEnd, state));

@@ -26,6 +26,11 @@ class BrokenDiskTest {
                 var cluster = new TestCluster(3, seed);
                 cluster.createTopic("orders", List.of(broken, broken % 3 + 1, (broken + 1) % 3 + 1));
                 cluster.createTopic("single", List.of(broken));
+                // a new partition would begin anew on another node
+                cluster.await(
+                        "the partition is confirmed",
+                        HANDOVER_MS,
+                        () -> !cluster.partition("single").isUnconfirmed());
                 assertEquals(broken, cluster.partition("orders").leader());
                 scenario.run(cluster, broken);
             }

@@ -24,14 +24,14 @@ class ClusterMutationTest {
                         "log.Log",
                         "durableEnd",
                         new CallInstead("writtenEnd"),
-                        24),
+                        1),
                 new Mutation(
                         "take the logs of restarted replicas for equal",
                         "R7 R9",
                         "metadata.controller.LogPosition",
                         "isAheadOf",
                         new ReturnValue(false),
-                        1),
+                        11),
                 new Mutation(
                         "acknowledge before the sync",
                         "R2 R9 R1",
@@ -66,7 +66,7 @@ class ClusterMutationTest {
                         "replica.PushReceiver",
                         "unsubscribe",
                         new RemoveCall("onUnsubscribed"),
-                        9),
+                        10),
                 new Mutation(
                         "ignore followers in the high watermark",
                         "R9 R2 R1 R7",
@@ -129,7 +129,7 @@ class ClusterMutationTest {
                         "replica.LeaderState",
                         "hasCaughtUp",
                         new ReturnValue(true),
-                        1),
+                        2),
                 new Mutation(
                         "keep a node in the ISR that comes back with another disk",
                         "R9",
@@ -143,7 +143,7 @@ class ClusterMutationTest {
                         "metadata.controller.LeaderEligibility",
                         "isLive",
                         new ReturnValue(true),
-                        3),
+                        2),
                 new Mutation(
                         "return uncommitted records",
                         "R5",
@@ -164,7 +164,7 @@ class ClusterMutationTest {
                         "replica.PartitionLifecycle",
                         "reopen",
                         new EmptyBody(),
-                        11),
+                        4),
                 new Mutation(
                         "elect a leader outside the ISR",
                         "R9 R7",
@@ -178,7 +178,7 @@ class ClusterMutationTest {
                         "replica.HighWatermark",
                         "whenDurable",
                         new SetParameter(1, 1),
-                        5),
+                        1),
                 new Mutation(
                         "assume that a follower has all records",
                         "R9 R2",
@@ -199,14 +199,14 @@ class ClusterMutationTest {
                         "log.Log",
                         "checkpointedStartOffset",
                         new CallInstead("startOffset"),
-                        118),
+                        61),
                 new Mutation(
                         "lose changes of dynamic settings",
                         "M1",
                         "metadata.controller.ConfigChanges",
                         "addChanges",
                         new EmptyBody(),
-                        1),
+                        7),
                 new Mutation("never truncate a log", "L3 L4", "log.Log", "truncateTo", new EmptyBody(), 2),
                 new Mutation(
                         "delete all committed records on followers",
@@ -221,7 +221,7 @@ class ClusterMutationTest {
                         "log.LogLifecycle",
                         "closeWithLogDir",
                         new RemoveCall("flush"),
-                        25),
+                        26),
                 new Mutation(
                         "lose the last offset of a compacted batch",
                         "R4",
@@ -255,7 +255,7 @@ class ClusterMutationTest {
                         "log.index.TransactionIndex",
                         "add",
                         new EmptyBody(),
-                        1),
+                        2),
                 new Mutation(
                         "keep the epoch when a new producer takes over the transactional id",
                         "T4 P3",
@@ -283,10 +283,10 @@ class ClusterMutationTest {
                         "coordinator.group.offset.OffsetCommitRules",
                         "check",
                         new ReturnConstant("NONE"),
-                        6),
+                        1),
                 new Mutation(
                         "start transactions without the coordinator",
-                        "T5 P3",
+                        "T4 T5 P3",
                         "log.producer.ProducerStateTable",
                         "isInTransaction",
                         new ReturnValue(true),
@@ -297,7 +297,7 @@ class ClusterMutationTest {
                         "coordinator.txn.ProducerIdentity",
                         "endedWithNewEpoch",
                         new CallInstead("endedWithSameEpoch"),
-                        1),
+                        2),
                 new Mutation(
                         "keep a producer id whose epochs are exhausted",
                         "T6 L4",
@@ -357,7 +357,7 @@ class ClusterMutationTest {
                         "replica.host.StateMachineHost",
                         "replay",
                         new EmptyBody(),
-                        35),
+                        17),
                 new Mutation(
                         "acknowledge offset commits before they are replicated",
                         "G3",

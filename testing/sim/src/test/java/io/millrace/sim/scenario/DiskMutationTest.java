@@ -27,7 +27,7 @@ class DiskMutationTest {
                         "log.directory.PartitionCopies",
                         "assign",
                         new EmptyBody(),
-                        5),
+                        3),
                 new Mutation(
                         "let lost replicas stay in the ISR",
                         "R1 R2 R9 L3 L4",

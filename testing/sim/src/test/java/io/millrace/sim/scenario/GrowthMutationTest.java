@@ -19,21 +19,21 @@ class GrowthMutationTest {
                         "metadata.balance.MissingCopies",
                         "lacksCopies",
                         new ReturnValue(false),
-                        1),
+                        2),
                 new Mutation(
                         "refuse every move because its partition has changed",
                         "L3",
                         "metadata.controller.BalancingMoves",
                         "isCurrent",
                         new ReturnValue(false),
-                        1),
+                        2),
                 new Mutation(
                         "do not balance when this node becomes the controller",
                         "L3",
                         "quorum.QuorumPeers",
                         "startBalancer",
                         new EmptyBody(),
-                        1));
+                        2));
     }
 
     @ParameterizedTest

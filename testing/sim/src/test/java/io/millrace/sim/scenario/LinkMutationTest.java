@@ -43,7 +43,7 @@ class LinkMutationTest {
                         "replica.MirrorLog",
                         "openTransactions",
                         new RemoveCall("hasOpenTransactions"),
-                        3),
+                        9),
                 new Mutation(
                         "truncate without saving the records",
                         "K8",
@@ -101,7 +101,7 @@ class LinkMutationTest {
                         new ReturnValue(true),
                         26),
                 new Mutation(
-                        "leave the log start behind", "K9", "replica.MirrorLog", "advanceStart", new EmptyBody(), 3),
+                        "leave the log start behind", "K9", "replica.MirrorLog", "advanceStart", new EmptyBody(), 6),
                 new Mutation(
                         "copy batches of the partition's own leader epoch",
                         "K3 X5",

@@ -19,14 +19,14 @@ class QueueMutationTest {
                         new EmptyBody(),
                         2),
                 new Mutation(
-                        "ignore priorities", "Q5", "queue.delivery.DeliveryHeaders", "priority", new EmptyBody(), 1),
+                        "ignore priorities", "Q5", "queue.delivery.DeliveryHeaders", "priority", new EmptyBody(), 3),
                 new Mutation(
                         "never wake a fetch that waits",
                         "Q1 Q3",
                         "queue.delivery.WaitingFetches",
                         "notifyFirst",
                         new EmptyBody(),
-                        1),
+                        6),
                 new Mutation(
                         "retry without a pause",
                         "Q4",

@@ -25,7 +25,7 @@ class ReassignmentMutationTest {
                         "metadata.controller.ReassignmentRules",
                         "count",
                         new ReturnValue(9),
-                        3),
+                        19),
                 new Mutation(
                         "never complete a reassignment",
                         "L4",

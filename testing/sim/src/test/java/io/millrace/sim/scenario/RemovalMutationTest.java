@@ -27,21 +27,21 @@ class RemovalMutationTest {
                         "metadata.placement.NodeSettings",
                         "isCordoned",
                         new ReturnValue(false),
-                        2),
+                        5),
                 new Mutation(
                         "remove a running node that still has replicas",
                         "L3 L4 R1 R7 R9",
                         "metadata.controller.NodeRemoval",
                         "removeRunning",
                         new RemoveCall("count"),
-                        1),
+                        2),
                 new Mutation(
                         "let a node that is emptied vote for ever",
                         "L4",
                         "metadata.controller.VoterSelection",
                         "isCandidate",
                         new ReturnValue(true),
-                        1));
+                        2));
     }
 
     @ParameterizedTest

@@ -63,14 +63,14 @@ class ShareGroupMutationTest {
                         "queue.sharestate.RemoteShareStateStore",
                         "reset",
                         new SetParameter(2, 0),
-                        6),
+                        7),
                 new Mutation(
                         "confirm acknowledgements before they are replicated",
                         "S3",
                         "replica.host.StateMachineHost",
                         "logEndOffset",
                         new ReturnValue(0),
-                        1));
+                        11));
     }
 
     @ParameterizedTest

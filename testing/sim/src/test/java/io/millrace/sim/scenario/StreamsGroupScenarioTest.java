@@ -24,7 +24,7 @@ class StreamsGroupScenarioTest {
                 "coordinator.group.streams.TaskReconciliationRules",
                 "isFree",
                 new ReturnValue(true),
-                6));
+                12));
     }
 
     @Tag("nightly")

@@ -43,28 +43,28 @@ class TieringMutationTest {
                         "tiering.read.NamedObjects",
                         "contains",
                         new EmptyBody(),
-                        4),
+                        1),
                 new Mutation(
                         "sweep the objects of an upload that still runs",
                         "O2 O4",
                         "tiering.write.ObjectIds",
                         "isBefore",
                         new ReturnValue(true),
-                        4),
+                        1),
                 new Mutation(
                         "serve downloads without verifying them",
                         "O5",
                         "tiering.format.ChunkContent",
                         "verify",
                         new RemoveCall("crc"),
-                        2),
+                        62),
                 new Mutation(
                         "serve downloads without their aborted transactions",
                         "O5",
                         "tiering.read.CachedChunk",
                         "slice",
                         new RemoveCall("isReadCommitted"),
-                        22),
+                        6),
                 new Mutation(
                         "skip pages in a look-up by time",
                         "O5",
@@ -92,7 +92,7 @@ class TieringMutationTest {
                         "tiering.lead.Expiry",
                         "totalBytes",
                         new ReturnValue(1_000_000),
-                        28),
+                        26),
                 new Mutation("never sweep", "O7", "tiering.lead.PartitionLeader", "sweep", new EmptyBody(), 4),
                 new Mutation(
                         "keep the objects of deleted topics",
@@ -107,14 +107,14 @@ class TieringMutationTest {
                         "replica.PartitionTiers",
                         "firstOffsetToCopy",
                         new SetParameter(1, 0),
-                        3),
+                        56),
                 new Mutation(
                         "never evict from the cache",
                         "O9",
                         "tiering.read.ChunkCache",
                         "reserve",
                         new ReturnValue(true),
-                        66));
+                        1));
     }
 
     @ParameterizedTest
