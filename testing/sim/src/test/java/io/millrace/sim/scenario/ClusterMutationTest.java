@@ -290,7 +290,7 @@ class ClusterMutationTest {
                         "log.producer.ProducerStateTable",
                         "isInTransaction",
                         new ReturnValue(true),
-                        216),
+                        6),
                 new Mutation(
                         "keep the epoch after a transaction",
                         "T3 P3 T1 T7",
