@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,12 +86,14 @@ record MetaProperties(NodeIdentity identity, Uuid directoryId) {
         return text + CHECKSUM + ChecksummedCheckpointFile.checksum(text) + "\n";
     }
 
-    /// Whether the file lacks its end, or one bit is wrong. Other changes are taken for a person's.
+    /// Whether the file lacks its end, or single bits of it are wrong. Other changes are taken for a person's.
     private static boolean isDamaged(String text, String intactText) {
         if (text.length() != intactText.length()) return intactText.startsWith(text);
-        int wrongBits = 0;
-        for (int i = 0; i < text.length(); i++) wrongBits += Integer.bitCount(text.charAt(i) ^ intactText.charAt(i));
-        return wrongBits == 1;
+        return IntStream.range(0, text.length())
+                        .map(i -> Integer.bitCount(text.charAt(i) ^ intactText.charAt(i)))
+                        .max()
+                        .orElse(0)
+                == 1;
     }
 
     private static MetaProperties parse(Path file, String text) throws IOException {

@@ -21,6 +21,11 @@ class ClusterRegressionTest {
     }
 
     @Test
+    void anIdentityWithTwoFlippedBitsIsRestored() {
+        assertDoesNotThrow(() -> Scenario.SHARES.run(180, null));
+    }
+
+    @Test
     void aFormerLeaderDoesNotWinByItsUncommittedEpoch() {
         assertDoesNotThrow(() -> Scenario.REMOVALS.run(108, null));
     }
