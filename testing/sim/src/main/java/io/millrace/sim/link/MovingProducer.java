@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An idempotent producer of one partition that moves between the clusters, with its id and its unanswered
 /// batches. It notices a cutover late, and sometimes tries the wrong cluster.
+///
+/// Later batches may overtake its first batch. But as in real clients, their retries wait for the first batch.
 final class MovingProducer {
 
     private static final int MAX_IN_FLIGHT = 3;
@@ -27,6 +29,7 @@ final class MovingProducer {
     private final List<Batch> unanswered = new ArrayList<>();
     private Region region;
     private @Nullable ProducerSession session;
+    private boolean isFirstAcknowledged;
 
     MovingProducer(LinkRun run, TopicPartition partition, SplittableRandom random) {
         this.run = run;
@@ -46,10 +49,12 @@ final class MovingProducer {
         if (session == null || (unanswered.isEmpty() && random.nextInt(30) == 0)) {
             return ProducerSession.open(client, null, 0).map(outcome -> {
                 if (outcome.isOk()) session = outcome.value();
+                isFirstAcknowledged &= !outcome.isOk();
                 return outcome;
             });
         }
         int count = random.nextInt(1, MAX_IN_FLIGHT + 1);
+        if (!isFirstAcknowledged && !unanswered.isEmpty()) count = 1;
         while (unanswered.size() < count) {
             var records = run.ledger.drawRecords(partition.topic(), random);
             unanswered.add(new Batch(
@@ -58,7 +63,11 @@ final class MovingProducer {
         var sent = Promise.allOf(unanswered.stream()
                 .limit(count)
                 .map(batch -> client.produce(
-                        partition.topic(), partition.partition(), batch.bytes().duplicate(), null))
+                        partition.topic(),
+                        partition.partition(),
+                        batch.bytes().duplicate(),
+                        null,
+                        isFirstAcknowledged || batch.equals(unanswered.getFirst())))
                 .toList());
         sent.thenAccept(this::onOutcomes);
         return sent;
@@ -68,6 +77,7 @@ final class MovingProducer {
         var first = outcomes.getFirst();
         for (var outcome : outcomes) {
             if (!outcome.isOk() && outcome.error() != Errors.DUPLICATE_SEQUENCE_NUMBER) break;
+            isFirstAcknowledged = true;
             var records = unanswered.removeFirst().records();
             long offset = outcome.isOk() ? outcome.value().baseOffset() : -1;
             region.trace(() -> "%s acknowledges %s at %d".formatted(partition, records, offset));

@@ -48,8 +48,13 @@ final class RequestRouter {
     /// @param errorOf finds the error code in a response
     <R extends ApiMessage> Promise<Outcome<R>> send(
             Target target, ApiMessage request, int version, Function<R, Short> errorOf) {
+        return send(target, request, version, errorOf, true);
+    }
+
+    <R extends ApiMessage> Promise<Outcome<R>> send(
+            Target target, ApiMessage request, int version, Function<R, Short> errorOf, boolean mayRepeat) {
         var result = new Promise<Outcome<R>>();
-        long deadlineMs = nowMs() + patienceMs;
+        long deadlineMs = nowMs() + (mayRepeat ? patienceMs : 0);
         client.loop().execute(() -> repeat(() -> attempt(target, request, version, errorOf), deadlineMs, result));
         return result;
     }

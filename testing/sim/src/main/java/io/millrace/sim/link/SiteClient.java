@@ -92,6 +92,11 @@ final class SiteClient {
     /// With `acks=all`. A transactional batch adds the partition to its transaction.
     Promise<Outcome<PartitionProduceResponse>> produce(
             String topic, int partition, ByteBuffer batch, @Nullable String transactionalId) {
+        return produce(topic, partition, batch, transactionalId, true);
+    }
+
+    Promise<Outcome<PartitionProduceResponse>> produce(
+            String topic, int partition, ByteBuffer batch, @Nullable String transactionalId, boolean mayRepeat) {
         var request = new ProduceRequestData()
                 .setAcks((short) -1)
                 .setTimeoutMs(patienceMs)
@@ -102,13 +107,11 @@ final class SiteClient {
                         .setPartitionData(List.of(new PartitionProduceData()
                                 .setIndex(partition)
                                 .setRecords(MemoryRecords.readableRecords(batch)))));
-        return send(
-                new Leader(topic, partition),
-                request,
-                12,
-                (ProduceResponseData all) ->
-                        all.responses().iterator().next().partitionResponses().getFirst(),
-                PartitionProduceResponse::errorCode);
+        Function<ProduceResponseData, PartitionProduceResponse> partOf =
+                all -> all.responses().iterator().next().partitionResponses().getFirst();
+        var errorOf = partOf.andThen(PartitionProduceResponse::errorCode);
+        return router.send(new Leader(topic, partition), request, 12, errorOf, mayRepeat)
+                .map(outcome -> outcome.map(partOf));
     }
 
     Promise<Outcome<FetchResponseData.PartitionData>> fetch(
