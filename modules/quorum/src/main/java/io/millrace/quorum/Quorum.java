@@ -49,6 +49,7 @@ public final class Quorum implements AutoCloseable {
     private final MetadataCache metadataCache;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> diverged = new CompletableFuture<>();
+    private volatile boolean isDivergedLogReleased;
 
     /// The Raft log that [#close] has to close.
     private volatile @Nullable MetadataLog open;
@@ -226,6 +227,11 @@ public final class Quorum implements AutoCloseable {
         return diverged;
     }
 
+    /// Lets [#close] set a diverged Raft log aside: what this node still needs of it is saved. Thread-safe.
+    public void releaseDivergedLog() {
+        isDivergedLogReleased = true;
+    }
+
     /// Thread-safe.
     void onDiverged() {
         if (diverged.complete(null)) LOG.error("""
@@ -297,7 +303,7 @@ public final class Quorum implements AutoCloseable {
         isClosing = true;
         var log = open;
         if (log != null) log.close();
-        if (peers != null) peers.onLogClosed();
+        if (peers != null && isDivergedLogReleased) peers.setLogAsideIfDiverged();
         ready.completeExceptionally(new IOException("the metadata log is closed"));
         try {
             quorumLoop.execute(this::closeOnLoop);

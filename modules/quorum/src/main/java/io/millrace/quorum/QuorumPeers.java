@@ -471,7 +471,7 @@ public final class QuorumPeers {
     }
 
     /// See [LocalVoter#setLogAsideIfDiverged]. Must not be called on an event loop.
-    void onLogClosed() {
+    void setLogAsideIfDiverged() {
         localVoter.setLogAsideIfDiverged();
     }
 

@@ -54,8 +54,7 @@ public final class SkippedEpochs {
     }
 
     /// The first state of a partition that is added to a topic. If the topic has skipped epochs, an absent node may
-    /// have
-    /// a partition of the same number that the quorum has lost.
+    /// have a partition of the same number that the quorum has lost.
     static PartitionState ofAdded(ClusterImage image, Topic topic, PartitionState state) {
         int epoch = topic.partitions().getFirst().leaderEpoch();
         boolean mayExist = epoch >= MIN_EPOCH_GAP
@@ -66,8 +65,7 @@ public final class SkippedEpochs {
     }
 
     /// Whether the quorum may have lost the assignment of a replica to `node`, instead of moving the replica away: it
-    /// has
-    /// skipped epochs since `own`.
+    /// has skipped epochs since `own`.
     public static boolean mayHaveLostReplica(ClusterImage own, ClusterImage current, int node) {
         for (var topic : own.topics()) {
             for (int index = 0; index < topic.partitions().size(); index++) {

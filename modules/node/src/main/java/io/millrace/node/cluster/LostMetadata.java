@@ -41,7 +41,9 @@ public final class LostMetadata {
 
     /// Called before the quorum is closed, which sets a diverged Raft log aside.
     public void saveIfDiverged() throws IOException {
-        if (quorum.diverged().isDone()) files.saveLost(quorum.image());
+        if (!quorum.diverged().isDone()) return;
+        files.saveLost(quorum.image());
+        quorum.releaseDivergedLog();
     }
 
     /// Called when the node has registered, and before it opens a log. An interrupted check is repeated.
@@ -50,7 +52,8 @@ public final class LostMetadata {
         try {
             var current = quorum.image();
             var saved = files.readLost();
-            var own = saved.orElseGet(files::copiedImage);
+            var readable = saved.or(files::copiedImage);
+            var own = readable.orElse(ClusterImage.EMPTY);
             if (saved.isEmpty()) requireVoters(own, current);
             boolean isLost = saved.isPresent()
                     || own.index() > current.index()
@@ -63,8 +66,8 @@ public final class LostMetadata {
             } else if (isLost) {
                 setAside(directories, current, state -> !isReliedOn(state));
                 LostRetention.copyRecords(directories, own, current);
-            } else if (current.properties().voters().size() == 1 && !isOnlyVoter(current)) {
-                // nothing confirms the word of a single voter
+            } else if (readable.isEmpty() || (current.properties().voters().size() == 1 && !isOnlyVoter(current))) {
+                // nothing confirms that the partitions have moved
                 setAside(directories, current, state -> !state.replicas().contains(nodeId));
             }
             if (!isLost) return;

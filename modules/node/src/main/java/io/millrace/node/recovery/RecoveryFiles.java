@@ -170,12 +170,13 @@ public final class RecoveryFiles {
         }
     }
 
-    /// The image in the copy; empty without a copy of this generation.
-    public synchronized ClusterImage copiedImage() {
-        return readCopy()
-                .filter(copy -> copy.generation() == running.number())
-                .map(SurvivingMetadata::image)
-                .orElse(ClusterImage.EMPTY);
+    /// The image in the copy, or [ClusterImage#EMPTY] without a copy of this generation; absent if it is unreadable.
+    public synchronized Optional<ClusterImage> copiedImage() {
+        var image = Files.exists(copyFile)
+                ? readCopy().map(copy -> copy.generation() == running.number() ? copy.image() : ClusterImage.EMPTY)
+                : Optional.of(ClusterImage.EMPTY);
+        copiedIndex = image.orElse(ClusterImage.EMPTY).index();
+        return image;
     }
 
     /// Stores the metadata of this node's Raft log, or else `current`, unless an earlier loss is still unchecked.
@@ -192,7 +193,9 @@ public final class RecoveryFiles {
             return Optional.of(
                     SurvivingMetadata.decode(Files.readAllBytes(lostFile)).image());
         } catch (IOException e) {
-            throw new IOException(lostFile + " cannot be read: replace this node with an empty node", e);
+            throw new IOException("""
+                    %s cannot be read. Keep the data directory, which may have the only copies of some records, and \
+                    replace this node with an empty node""".formatted(lostFile), e);
         }
     }
 
@@ -205,7 +208,7 @@ public final class RecoveryFiles {
 
     /// Stores a committed image, unless the copy is as new.
     synchronized void updateCopy(ClusterImage image, long nowMs) throws IOException {
-        if (copiedIndex < 0) copiedIndex = copiedImage().index();
+        if (copiedIndex < 0) copiedImage();
         if (hasChanged() || image.index() <= copiedIndex) return;
         SecretFile.write(
                 copyFile, SurvivingMetadata.committed(running, image, nowMs).encode());
