@@ -56,6 +56,15 @@ tests:
       - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceReplicaConflict",alertstate="firing"})'}
       - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceStrayDirectories
+    interval: 1m
+    input_series:
+      - series: 'millrace_stray_directories{job="millrace",instance="n1",dir="d"}'
+        values: '0x9 1x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceStrayDirectories",alertstate="firing"})'}
+      - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceMissingReplicas
     interval: 1m
     input_series:

@@ -52,6 +52,13 @@ groups:
           summary: "{{ $labels.instance }} has committed records of {{ $labels.topic }} that their leader has lost"
           action: "Its log says how to save them. See 'A disk is restored from a snapshot' in docs/operating.md."
 
+      - alert: MillraceStrayDirectories
+        expr: millrace_stray_directories{job="millrace"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has set records aside in {{ $labels.dir }}, where retention does not apply"
+          action: "Read and delete the *-stray directories. See 'A disk is restored from a snapshot' in docs/operating.md."
+
       - alert: MillraceMissingReplicas
         expr: max(millrace_partitions_missing_replicas{job="millrace"}) > 0
         for: 1h

@@ -25,6 +25,7 @@ class AlertRulesTest {
     /// The metrics of other modules, with the suffixes that Prometheus adds for their types.
     private static final Set<String> MODULE_METRICS = Set.of(
             "millrace_replica_conflict",
+            "millrace_stray_directories",
             "millrace_requests_total",
             "millrace_request_errors_total",
             "millrace_request_seconds_bucket",

@@ -220,6 +220,27 @@ class LogDirectoryTest {
         assertTrue(rig.disk.isDirectory(stray), "the earlier topic's data is kept");
     }
 
+    @Test
+    void aMoveKeepsAReplicaInConflictThatCouldNotBeMarked() throws IOException {
+        rig.seenDisk = new ForwardingDisk(rig.disk) {
+            @Override
+            public DiskFile openToAppend(Path file) throws IOException {
+                if (file.endsWith(LogFileNames.CONFLICT)) throw new IOException("no inode is left");
+                return super.openToAppend(file);
+            }
+        };
+        rig.open();
+        rig.logDirectory().strays().markConflict(rig.log());
+        rig.log().close();
+
+        rig.logDirectory().delete(LogFixture.TOPIC_ID, LogFixture.TOPIC, 0);
+
+        var stray = rig.disk.list(rig.dir).stream()
+                .filter(name -> name.endsWith("-stray"))
+                .findAny();
+        assertEquals(List.of("00000000000000000000.log"), rig.disk.list(rig.dir.resolve(stray.orElseThrow())));
+    }
+
     /// On a real disk, where names are limited to 255 bytes.
     @Test
     void aTopicWithTheLongestNameIsDeletedAndRecreated(@TempDir Path temp) throws IOException {

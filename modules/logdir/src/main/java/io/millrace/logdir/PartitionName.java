@@ -61,8 +61,7 @@ public record PartitionName(String topic, int partition) implements Comparable<P
     }
 
     /// The partition whose directory was renamed before its deletion. Empty if `directoryName` is another one, or so
-    /// long
-    /// that it may have only a part of the topic name.
+    /// long that it may have only a part of the topic name.
     public static Optional<PartitionName> parseRenamed(String directoryName) {
         var renamed = RENAMED.matcher(directoryName);
         return renamed.matches() && directoryName.length() < MAX_FILE_NAME_BYTES

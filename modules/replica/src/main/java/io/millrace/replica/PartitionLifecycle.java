@@ -213,7 +213,7 @@ final class PartitionLifecycle {
                 .filter(state -> state.hasSkippedSince(partition.state()))
                 .isPresent();
         LogDirectory.BlockingOperation close = log -> {
-            if (mayBeUnique) context.logDirectories().markConflict(log);
+            if (mayBeUnique) context.logDirectories().of(log).strays().markConflict(log);
             log.close();
         };
         context.logDirectories().runBlocking(partition.log(), close, loop, _ -> onLogClosed(slot));

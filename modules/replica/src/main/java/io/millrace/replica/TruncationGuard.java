@@ -140,7 +140,8 @@ final class TruncationGuard {
         var log = partition.log();
         try {
             context.logDirectories()
-                    .runOnFileThread(() -> context.logDirectories().markConflict(log));
+                    .runOnFileThread(
+                            () -> context.logDirectories().of(log).strays().markConflict(log));
         } catch (RejectedExecutionException e) {
             LOG.debug("the conflict of {} is reported after the next fetch", partition, e);
             conflicts.remove(partition);

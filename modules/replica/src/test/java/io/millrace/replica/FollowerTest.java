@@ -202,6 +202,21 @@ class FollowerTest extends ReplicationTest {
         assertEquals(0, partition().logEndOffset());
     }
 
+    /// The quorum may have lost the assignment of this replica, instead of moving it.
+    @Test
+    void aReplicaThatIsRemovedAfterASkipIsSetAside() throws IOException {
+        var batch = batch(0, 1);
+        fetched(batch.duplicate(), 3, 0);
+        var moved = new PartitionState(List.of(2), List.of(2), List.of(), 2, 101, 2);
+        fixture.change(new PartitionChanged(ReplicaFixture.ORDERS, 0, moved));
+        fixture.runUntilIdle();
+
+        try (var strays = Files.newDirectoryStream(dir, "orders-0.*-stray")) {
+            var segment = strays.iterator().next().resolve("00000000000000000000.log");
+            assertEquals(batch, ByteBuffer.wrap(Files.readAllBytes(segment)));
+        }
+    }
+
     private void leadsAlone(int epoch, Verification verification) {
         fixture.change(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.VERIFIED_REPLICAS.number()));
         var state = new PartitionState(BOTH, List.of(2), List.of(), 2, epoch, epoch).with(verification);

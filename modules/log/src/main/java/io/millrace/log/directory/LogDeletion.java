@@ -8,7 +8,6 @@ import io.millrace.log.LogCleaner;
 import io.millrace.log.directory.LogRegistry.Claim;
 import io.millrace.log.scrub.LogScrubber;
 import io.millrace.logdir.LogDirContext;
-import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
 import io.millrace.logdir.PostponedReplay;
@@ -204,7 +203,7 @@ final class LogDeletion {
         var id = hex(idSupplier.get());
         var renamed = logDir.path().resolve(name.renamedDirectoryName(id, PartitionName.DELETE_SUFFIX));
         try {
-            if (log == null) keepUniqueRecords(name, id);
+            if (log == null) logOpener.strays().keepUniqueRecords(name, id);
             logDir.disk().rename(logDir.path().resolve(name.directoryName()), renamed);
         } catch (IOException e) {
             LOG.error(NOT_RENAMED, name, e);
@@ -214,25 +213,6 @@ final class LogDeletion {
         onDeleted.accept(new PartitionId(deletion.topicId(), name.partition()));
         LOG.info("deleted partition {}; its files are removed in {} ms", name, delayMs);
         logDir.fileIoExecutor().runLater(delayMs, () -> deleteDirectory(renamed, areCheckpointsWritten));
-    }
-
-    /// Takes the records that no other replica has out of a directory whose partition may only have moved.
-    private void keepUniqueRecords(PartitionName name, String id) throws IOException {
-        var disk = logDir.disk();
-        var dir = logDir.path().resolve(name.directoryName());
-        var files = disk.list(dir);
-        boolean isInConflict = files.contains(LogFileNames.CONFLICT);
-        var unique = files.stream()
-                .filter(file -> file.endsWith(LogFileNames.TRUNCATED_SUFFIX)
-                        || (isInConflict && file.endsWith(LogFileNames.LOG_SUFFIX)))
-                .toList();
-        if (unique.isEmpty()) return;
-        var kept = dir.resolveSibling(name.renamedDirectoryName(id, LogOpener.STRAY_SUFFIX));
-        disk.createDirectories(kept);
-        disk.syncDirectory(logDir.path());
-        for (var file : unique) disk.rename(dir.resolve(file), kept.resolve(file));
-        disk.syncDirectory(kept);
-        LOG.warn("partition {} is set aside in {}, as far as it may have records that its leader lacks", name, kept);
     }
 
     private static String hex(Uuid id) {
@@ -248,6 +228,8 @@ final class LogDeletion {
                 logDir.fileIoExecutor().run(() -> deleteDirectory(path, false));
             } else if (name.endsWith(AtomicTextFile.TEMPORARY_SUFFIX)) {
                 logDir.disk().delete(path);
+            } else {
+                logOpener.strays().count(path);
             }
         }
     }

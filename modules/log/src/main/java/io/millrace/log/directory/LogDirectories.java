@@ -1,10 +1,8 @@
 package io.millrace.log.directory;
 
-import io.millrace.disk.AtomicTextFile;
 import io.millrace.log.Log;
 import io.millrace.log.directory.DirectoryAssignments.Assignment;
 import io.millrace.log.directory.LogRequest.EarlierRecords;
-import io.millrace.logdir.LogFileNames;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
@@ -211,15 +209,6 @@ public final class LogDirectories implements AutoCloseable {
     /// Runs `blocking` on a file thread of the node; see [LogDirectory#runOnFileThread].
     public void runOnFileThread(Runnable blocking) {
         main().runOnFileThread(blocking);
-    }
-
-    /// Records that a log may have committed records which its leader lacks, so that a move keeps them. Blocks.
-    public void markConflict(Log log) {
-        try {
-            AtomicTextFile.replace(of(log).disk(), log.dir().resolve(LogFileNames.CONFLICT), "");
-        } catch (IOException e) {
-            LOG.error("cannot mark {} as in conflict, so a move of the partition deletes it", log.dir(), e);
-        }
     }
 
     /// Deletes a partition, see [LogDirectory#delete].

@@ -117,7 +117,8 @@ public final class LogDirectory implements AutoCloseable {
                 new GroupCommit(context, WalReplay.replayAndOpen(context, limits, dependencies.idSupplier()), limits);
         this.registry = new LogRegistry();
         this.rebootDetector = new RebootDetector(disk, dir);
-        this.logOpener = new LogOpener(context, groupCommit, registry, rebootDetector.isPageCacheSuspect());
+        var strays = new StrayDirectories(context, dependencies.metrics());
+        this.logOpener = new LogOpener(context, groupCommit, registry, strays, rebootDetector.isPageCacheSuspect());
         this.logDeletion = new LogDeletion(
                 context,
                 registry,
@@ -245,6 +246,10 @@ public final class LogDirectory implements AutoCloseable {
         } catch (TransientDiskException e) {
             LOG.warn("{}: the next start will assume that unsynced records were lost: {}", dir, e.getMessage());
         }
+    }
+
+    public StrayDirectories strays() {
+        return logOpener.strays();
     }
 
     public LogCleaner cleaner() {

@@ -31,14 +31,12 @@ import org.slf4j.LoggerFactory;
 /// Opens the logs of one log directory on its file threads, and keeps track of the open ones. Any thread.
 final class LogOpener {
 
-    /// Suffix of a partition directory that is kept, but not used: for example of an earlier topic of the same name.
-    static final String STRAY_SUFFIX = "-stray";
-
     private static final Logger LOG = LoggerFactory.getLogger(LogOpener.class);
 
     private final LogDirContext logDir;
     private final GroupCommit groupCommit;
     private final LogRegistry registry;
+    private final StrayDirectories strays;
     private final boolean isPageCacheSuspect;
 
     /// Logs that were closed after a failure and not reopened.
@@ -51,10 +49,16 @@ final class LogOpener {
 
     /// @param registry           which partition directories are in use
     /// @param isPageCacheSuspect see [RebootDetector#isPageCacheSuspect]
-    LogOpener(LogDirContext logDir, GroupCommit groupCommit, LogRegistry registry, boolean isPageCacheSuspect) {
+    LogOpener(
+            LogDirContext logDir,
+            GroupCommit groupCommit,
+            LogRegistry registry,
+            StrayDirectories strays,
+            boolean isPageCacheSuspect) {
         this.logDir = logDir;
         this.groupCommit = groupCommit;
         this.registry = registry;
+        this.strays = strays;
         this.isPageCacheSuspect = isPageCacheSuspect;
     }
 
@@ -225,7 +229,7 @@ final class LogOpener {
     private Optional<Uuid> renameIfStray(PartitionName name, Path path, Uuid topicId) throws IOException {
         var storedTopicId = PartitionMetadataFile.read(logDir.disk(), path);
         if (storedTopicId.isEmpty() || storedTopicId.get().equals(topicId)) return storedTopicId;
-        var stray = renameToStray(name, storedTopicId.get().toString());
+        var stray = strays.rename(name, storedTopicId.get().toString());
         LOG.warn(
                 "{} belongs to an earlier topic of the same name, with id {}; it was renamed to {}",
                 path,
@@ -234,19 +238,14 @@ final class LogOpener {
         return Optional.empty();
     }
 
+    StrayDirectories strays() {
+        return strays;
+    }
+
     /// See [LogDirectory#setAside].
     Path setAside(PartitionName name, Uuid topicId) throws IOException {
         deleteFromWal(new WalPartition(topicId, name));
-        return renameToStray(name, Long.toString(logDir.clock().wallMs()));
-    }
-
-    private Path renameToStray(PartitionName name, String id) throws IOException {
-        var stray = logDir.path().resolve(name.renamedDirectoryName(id, STRAY_SUFFIX));
-        // or a new log would be missing the records of the old log
-        logDir.checkpoints().removeAndWrite(List.of(name));
-        logDir.disk().rename(logDir.path().resolve(name.directoryName()), stray);
-        logDir.disk().syncDirectory(logDir.path());
-        return stray;
+        return strays.rename(name, Long.toString(logDir.clock().wallMs()));
     }
 
     /// Rejects further requests to open a log.

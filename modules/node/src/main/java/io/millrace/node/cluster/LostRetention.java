@@ -2,6 +2,7 @@ package io.millrace.node.cluster;
 
 import io.millrace.disk.LocalDisk;
 import io.millrace.log.directory.LogDirectories;
+import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.StoredPartition;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionName;
@@ -9,7 +10,6 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -33,7 +33,7 @@ final class LostRetention {
                 if (lost.topic(stored.topicId()).isEmpty()
                         || current.topic(stored.topicId()).isEmpty()) continue;
                 if (!settings(lost, stored.topic()).equals(settings(current, stored.topic())))
-                    copy(stored, lost.index());
+                    copy(directory, stored, lost.index());
             }
         }
     }
@@ -46,20 +46,22 @@ final class LostRetention {
     }
 
     /// @param id the same if an interrupted start is repeated
-    private static void copy(StoredPartition stored, long id) throws IOException {
+    private static void copy(LogDirectory directory, StoredPartition stored, long id) throws IOException {
         var disk = new LocalDisk();
         var name = new PartitionName(stored.topic(), stored.partition());
-        var copy = stored.dir().resolveSibling(name.renamedDirectoryName(Long.toString(id), "-stray"));
-        disk.createDirectories(copy);
+        var copy = directory.strays().create(name, Long.toString(id));
         for (var file : disk.list(stored.dir())) {
             if (!file.endsWith(LogFileNames.LOG_SUFFIX)) continue;
-            Files.copy(stored.dir().resolve(file), copy.resolve(file), StandardCopyOption.REPLACE_EXISTING);
-            try (var copied = disk.openToAppend(copy.resolve(file))) {
+            var segment = stored.dir().resolve(file);
+            disk.delete(copy.resolve(file));
+            if (disk.sizeBytes(segment) > directory.freeBytes()) throw new IOException("""
+                        the cluster has lost settings of topic %s, and there is no space to save its records. \
+                        Set its retention and cleanup policy again, or free space""".formatted(stored.topic()));
+            try (var copied = disk.openToAppend(Files.copy(segment, copy.resolve(file)))) {
                 copied.sync();
             }
         }
         disk.syncDirectory(copy);
-        disk.syncDirectory(copy.resolveSibling("."));
         LOG.warn(
                 "a copy of partition {} is set aside in {}: check the retention, cleanup policy and unclean elections"
                         + " of its topic, which may have gone back to earlier settings",

@@ -1,0 +1,108 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.Log;
+import io.millrace.logdir.LogDirContext;
+import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.PartitionName;
+import io.millrace.model.metrics.Metrics;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The directories named `*-stray` in a log directory: records that are not served, but that may exist nowhere else.
+/// Only an operator deletes them. Any thread; the methods block.
+public final class StrayDirectories {
+
+    private static final String SUFFIX = "-stray";
+    private static final long RECOUNT_INTERVAL_MS = 60_000;
+    private static final Logger LOG = LoggerFactory.getLogger(StrayDirectories.class);
+
+    private final LogDirContext logDir;
+    private final Set<Path> existing = ConcurrentHashMap.newKeySet();
+    /// The partition directories whose conflict could not be recorded on the disk.
+    private final Set<Path> unmarkedConflicts = ConcurrentHashMap.newKeySet();
+
+    StrayDirectories(LogDirContext logDir, Metrics metrics) {
+        this.logDir = logDir;
+        metrics.gauge(
+                "millrace_stray_directories",
+                "Directories with records that were set aside, until an operator deletes them",
+                existing::size,
+                "dir",
+                logDir.path().toString());
+    }
+
+    /// Counts an entry of the log directory while it exists, if it is a stray directory.
+    void count(Path entry) {
+        if (entry.toString().endsWith(SUFFIX) && existing.add(entry)) recountLater(entry);
+    }
+
+    private void recountLater(Path stray) {
+        logDir.fileIoExecutor().runLater(RECOUNT_INTERVAL_MS, () -> {
+            if (logDir.disk().exists(stray)) recountLater(stray);
+            else existing.remove(stray);
+        });
+    }
+
+    /// Creates a stray directory for a partition, unless it exists.
+    ///
+    /// @param id distinguishes it from other stray directories of the partition
+    public Path create(PartitionName name, String id) throws IOException {
+        var stray = pathOf(name, id);
+        logDir.disk().createDirectories(stray);
+        return onCreated(stray);
+    }
+
+    /// Turns the whole directory of a partition into a stray directory.
+    Path rename(PartitionName name, String id) throws IOException {
+        var stray = pathOf(name, id);
+        // or a new log would be missing the records of the old log
+        logDir.checkpoints().removeAndWrite(List.of(name));
+        logDir.disk().rename(logDir.path().resolve(name.directoryName()), stray);
+        return onCreated(stray);
+    }
+
+    /// Records that a log may have committed records which its leader lacks, for [#keepUniqueRecords].
+    public void markConflict(Log log) {
+        try {
+            // an empty file fits on most full disks
+            logDir.disk().openToAppend(log.dir().resolve(LogFileNames.CONFLICT)).close();
+            logDir.disk().syncDirectory(log.dir());
+        } catch (IOException e) {
+            unmarkedConflicts.add(log.dir());
+            LOG.error("cannot mark {} as in conflict: copy it elsewhere before this node restarts", log.dir(), e);
+        }
+    }
+
+    /// Takes the records that no other replica has out of a directory whose partition may only have moved.
+    void keepUniqueRecords(PartitionName name, String id) throws IOException {
+        var disk = logDir.disk();
+        var dir = logDir.path().resolve(name.directoryName());
+        var files = disk.list(dir);
+        boolean isInConflict = files.contains(LogFileNames.CONFLICT) || unmarkedConflicts.contains(dir);
+        var unique = files.stream()
+                .filter(file -> file.endsWith(LogFileNames.TRUNCATED_SUFFIX)
+                        || (isInConflict && file.endsWith(LogFileNames.LOG_SUFFIX)))
+                .toList();
+        if (unique.isEmpty()) return;
+        var stray = create(name, id);
+        for (var file : unique) disk.rename(dir.resolve(file), stray.resolve(file));
+        disk.syncDirectory(stray);
+        unmarkedConflicts.remove(dir);
+        LOG.warn("partition {} is set aside in {}, as far as it may have records that its leader lacks", name, stray);
+    }
+
+    private Path pathOf(PartitionName name, String id) {
+        return logDir.path().resolve(name.renamedDirectoryName(id, SUFFIX));
+    }
+
+    private Path onCreated(Path stray) throws IOException {
+        count(stray);
+        logDir.disk().syncDirectory(logDir.path());
+        return stray;
+    }
+}
