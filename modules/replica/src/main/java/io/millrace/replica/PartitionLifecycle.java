@@ -226,8 +226,18 @@ final class PartitionLifecycle {
         if (slot == null) return;
         LogDirectory.BlockingOperation operation = switch (action) {
             case FollowerState.Action.Truncate(long end)
-            when TruncationGuard.hasMissedComparison(partition) -> log -> TruncationGuard.saveAndTruncate(log, end);
+            when TruncationGuard.hasMissedComparison(partition) ->
+                log -> {
+                    TruncationGuard.save(log, end);
+                    log.truncateTo(end);
+                };
             case FollowerState.Action.Truncate(long end) -> log -> log.truncateTo(end);
+            case FollowerState.Action.Restart(long start, var producers)
+            when TruncationGuard.mayHaveUnconsumedRecords(partition) ->
+                log -> {
+                    TruncationGuard.save(log, log.startOffset());
+                    log.truncateFullyAndStartAt(start, producers);
+                };
             case FollowerState.Action.Restart(long start, var producers) ->
                 log -> log.truncateFullyAndStartAt(start, producers);
             case FollowerState.Action.StartAnew _ -> Log::startAnew;

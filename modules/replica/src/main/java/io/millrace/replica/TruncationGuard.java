@@ -6,6 +6,7 @@ import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
 import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.net.Loop;
 import java.io.IOException;
 import java.util.HashMap;
@@ -54,13 +55,15 @@ final class TruncationGuard {
 
     /// Whether a follower may remove its records from `end` on. If not, it has to ask again later.
     boolean allows(Partition partition, long end, long leaderHighWatermark) {
-        boolean isCommitted = end < partition.highWatermark();
+        // These acknowledgements may be of offsets that other records have now. Without them, records only come again.
+        if (hasMissedComparison(partition) && partition.topic().equals(TopicNameRules.SHARE_GROUP_STATE)) return true;
+        boolean isCommitted = end < committedEnd(partition);
         if (isCommitted && isGivenUp(partition)) {
             LOG.error(
                     "partition {}: offsets {} to {} were committed, and are lost because of an unclean leader election",
                     partition,
                     end,
-                    partition.highWatermark() - 1);
+                    committedEnd(partition) - 1);
             return true;
         }
         boolean mayBeCommitted = isCommitted || hasMissedComparison(partition);
@@ -68,6 +71,19 @@ final class TruncationGuard {
         boolean isLostHere = partition.role().logPosition().readableEnd() <= end;
         if (isCommitted && !isLostHere && conflicts.add(partition)) reportConflict(partition, end);
         return !isCommitted;
+    }
+
+    /// After a crash, the compaction may be further than the stored high watermark.
+    private static long committedEnd(Partition partition) {
+        long compactedEnd = hasMissedComparison(partition) ? partition.log().compactedEnd() : 0;
+        return Math.max(partition.highWatermark(), Math.min(compactedEnd, partition.logEndOffset()));
+    }
+
+    /// Whether this log may have records that no consumer got, although the leader has deleted their offsets.
+    static boolean mayHaveUnconsumedRecords(Partition partition) {
+        return hasMissedComparison(partition)
+                && !partition.config().consumers().isEmpty()
+                && partition.log().startOffset() < partition.logEndOffset();
     }
 
     /// Whether the leader was chosen without this replica and without proof. Then records above the high watermark of
@@ -80,13 +96,12 @@ final class TruncationGuard {
                 .contains(partition.leadership().nodeId());
     }
 
-    /// Truncates the log of a replica that [#hasMissedComparison]. Runs on a file thread.
-    static void saveAndTruncate(Log log, long end) throws IOException {
+    /// Saves the end of the log of a replica that [#hasMissedComparison]. Runs on a file thread.
+    static void save(Log log, long end) throws IOException {
         LOG.warn("""
                 partition {}: its leader was elected without this node, and lacks the records from offset {} on. \
                 They may have been acknowledged if another node has an older disk, so they are saved in {}. Read \
                 the file with `millrace log dump --records`, and delete it""", log.name(), end, log.saveFrom(end));
-        log.truncateTo(end);
     }
 
     /// At lower feature levels, the only sign of an unclean election is that the replica is not eligible any more.
@@ -160,7 +175,7 @@ final class TruncationGuard {
                 node again; `millrace log dump --records` reads the records from there""",
                 partition,
                 end,
-                partition.highWatermark() - 1,
+                committedEnd(partition) - 1,
                 partition.state().leader(),
                 partition
                         .logDir()

@@ -9,6 +9,8 @@ import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
 import io.millrace.metadata.controller.ReplicaCommand.DisputedEpoch;
 import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
@@ -28,6 +30,8 @@ import java.util.zip.CRC32C;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Node 1 follows a partition that node 2 leads. Every batch has three records.
 class FollowerTest extends ReplicationTest {
@@ -200,6 +204,30 @@ class FollowerTest extends ReplicationTest {
         assertEquals(
                 batch, ByteBuffer.wrap(Files.readAllBytes(dir.resolve("orders-0/00000000000000000000-3.truncated"))));
         assertEquals(0, partition().logEndOffset());
+    }
+
+    @Test
+    void aLateReplicaTakesWhatItHasCompactedForCommitted() {
+        fetched(batch(0, 1), 0, 0);
+        partition().log().purges().inherit(3);
+        leadsAlone(2, Verification.NONE.withUncompared(List.of(1)));
+        peers.respondToFetch(new FetchedPartition(ORDERS, Errors.NONE, 9, 0, 1, 0, NOTHING));
+        fixture.runUntilIdle();
+        assertEquals(3, partition().logEndOffset());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {3, 60})
+    void aLateReplicaOfAQueueSavesRecordsWhoseOffsetsTheLeaderHasDeleted(long start) throws IOException {
+        fixture.change(new ConfigSet(ConfigResource.topic("orders"), "retention.consumers", "workers"));
+        var batch = batch(0, 1);
+        fetched(batch.duplicate(), 3, 0);
+        leadsAlone(2, Verification.NONE.withUncompared(List.of(1)));
+        peers.respondToFetch(new FetchedPartition(ORDERS, Errors.OFFSET_OUT_OF_RANGE, 99, start, -1, -1, NOTHING));
+        fixture.runUntilIdle();
+        assertEquals(start, partition().logStartOffset());
+        assertEquals(
+                batch, ByteBuffer.wrap(Files.readAllBytes(dir.resolve("orders-0/00000000000000000000-3.truncated"))));
     }
 
     /// The quorum may have lost the assignment of this replica, instead of moving it.
