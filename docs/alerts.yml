@@ -57,7 +57,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has set records aside in {{ $labels.dir }}, where retention does not apply"
-          action: "Read and delete the *-stray directories. See 'A disk is restored from a snapshot' in docs/operating.md."
+          action: "Read and delete the directories that its log names. See 'A disk is restored from a snapshot' in docs/operating.md."
 
       - alert: MillraceMissingReplicas
         expr: max(millrace_partitions_missing_replicas{job="millrace"}) > 0

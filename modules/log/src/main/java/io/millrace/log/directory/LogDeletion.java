@@ -228,7 +228,7 @@ final class LogDeletion {
                 logDir.fileIoExecutor().run(() -> deleteDirectory(path, false));
             } else if (name.endsWith(AtomicTextFile.TEMPORARY_SUFFIX)) {
                 logDir.disk().delete(path);
-            } else {
+            } else if (name.endsWith(StrayDirectories.SUFFIX)) {
                 logOpener.strays().count(path);
             }
         }

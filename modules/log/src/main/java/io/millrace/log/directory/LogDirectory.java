@@ -416,7 +416,7 @@ public final class LogDirectory implements AutoCloseable {
         logDeletion.deleteUnopened(new PartitionName(stray.topic(), stray.partition()), stray.topicId());
     }
 
-    /// Renames the directory of a partition, before any log is opened, and returns its new path. Blocks.
+    /// Renames the directory of a partition, whose log is not open here, and returns its new path. Blocks.
     public Path setAside(StoredPartition stored) throws IOException {
         return logOpener.setAside(new PartitionName(stored.topic(), stored.partition()), stored.topicId());
     }

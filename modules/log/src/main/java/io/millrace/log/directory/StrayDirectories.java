@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// Only an operator deletes them. Any thread; the methods block.
 public final class StrayDirectories {
 
-    private static final String SUFFIX = "-stray";
+    static final String SUFFIX = "-stray";
     private static final long RECOUNT_INTERVAL_MS = 60_000;
     private static final Logger LOG = LoggerFactory.getLogger(StrayDirectories.class);
 
@@ -36,9 +36,9 @@ public final class StrayDirectories {
                 logDir.path().toString());
     }
 
-    /// Counts an entry of the log directory while it exists, if it is a stray directory.
-    void count(Path entry) {
-        if (entry.toString().endsWith(SUFFIX) && existing.add(entry)) recountLater(entry);
+    /// Counts a directory that is kept but not served, for as long as it exists.
+    public void count(Path stray) {
+        if (existing.add(stray)) recountLater(stray);
     }
 
     private void recountLater(Path stray) {

@@ -70,8 +70,9 @@ class OlderDirectoryTest {
         moveTo(SECOND);
         restartWith(MAIN, older);
         assertEquals(MAIN, log().logDir());
-        var other = directory(SECOND).storedPartitions().getFirst();
-        assertTrue(!directories.copies().wasReplaced(other), "the other copy is kept");
+        assertEquals(0, openCopy(SECOND).endOffset(), "a move does not continue the other copy");
+        var stray = SECOND.resolve("orders-0." + clock.wallMs() + "-stray");
+        assertTrue(disk(SECOND).sizeBytes(stray.resolve("00000000000000000000.log")) > 0, "the other copy is kept");
     }
 
     @Test

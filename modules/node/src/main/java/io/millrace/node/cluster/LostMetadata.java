@@ -52,8 +52,9 @@ public final class LostMetadata {
         try {
             var current = quorum.image();
             var saved = files.readLost();
-            var readable = saved.or(files::copiedImage);
-            var own = readable.orElse(ClusterImage.EMPTY);
+            var own = saved.orElseGet(files::copiedImage);
+            boolean lacksCopy =
+                    own.clusterId().isEmpty() && !current.properties().voters().contains(nodeId);
             if (saved.isEmpty()) requireVoters(own, current);
             boolean isLost = saved.isPresent()
                     || own.index() > current.index()
@@ -66,7 +67,7 @@ public final class LostMetadata {
             } else if (isLost) {
                 setAside(directories, current, state -> !isReliedOn(state));
                 LostRetention.copyRecords(directories, own, current);
-            } else if (readable.isEmpty() || (current.properties().voters().size() == 1 && !isOnlyVoter(current))) {
+            } else if (lacksCopy || (current.properties().voters().size() == 1 && !isOnlyVoter(current))) {
                 // nothing confirms that the partitions have moved
                 setAside(directories, current, state -> !state.replicas().contains(nodeId));
             }

@@ -10,6 +10,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -50,14 +51,18 @@ final class LostRetention {
         var disk = new LocalDisk();
         var name = new PartitionName(stored.topic(), stored.partition());
         var copy = directory.strays().create(name, Long.toString(id));
-        for (var file : disk.list(stored.dir())) {
-            if (!file.endsWith(LogFileNames.LOG_SUFFIX)) continue;
-            var segment = stored.dir().resolve(file);
-            disk.delete(copy.resolve(file));
-            if (disk.sizeBytes(segment) > directory.freeBytes()) throw new IOException("""
-                        the cluster has lost settings of topic %s, and there is no space to save its records. \
-                        Set its retention and cleanup policy again, or free space""".formatted(stored.topic()));
-            try (var copied = disk.openToAppend(Files.copy(segment, copy.resolve(file)))) {
+        long missingBytes = 0;
+        for (var file : disk.list(copy)) missingBytes -= disk.sizeBytes(copy.resolve(file));
+        var segments = disk.list(stored.dir()).stream()
+                .filter(file -> file.endsWith(LogFileNames.LOG_SUFFIX))
+                .toList();
+        for (var file : segments) missingBytes += disk.sizeBytes(stored.dir().resolve(file));
+        if (missingBytes > directory.freeBytes()) throw new IOException("""
+                    the cluster has lost settings of topic %s, and there is no space to save its records. \
+                    Set its retention and cleanup policy again, or free space""".formatted(stored.topic()));
+        for (var file : segments) {
+            Files.copy(stored.dir().resolve(file), copy.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+            try (var copied = disk.openToAppend(copy.resolve(file))) {
                 copied.sync();
             }
         }

@@ -72,6 +72,7 @@ final class StrayPartitions {
                     else kept.add(stray);
                 }
                 if (!kept.isEmpty()) LOG.warn(warning(kept));
+                kept.forEach(stray -> logDirectory.strays().count(stray.dir()));
                 logDirectory.deletePostponedRecords(newImage::wasDeleted);
                 if (logDirectory == logDirectories.main()) logDirectories.removeAssignments(newImage::wasDeleted);
                 var postponed = findPostponed(logDirectory, newImage);

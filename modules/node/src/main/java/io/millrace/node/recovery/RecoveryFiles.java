@@ -170,12 +170,13 @@ public final class RecoveryFiles {
         }
     }
 
-    /// The image in the copy, or [ClusterImage#EMPTY] without a copy of this generation; absent if it is unreadable.
-    public synchronized Optional<ClusterImage> copiedImage() {
-        var image = Files.exists(copyFile)
-                ? readCopy().map(copy -> copy.generation() == running.number() ? copy.image() : ClusterImage.EMPTY)
-                : Optional.of(ClusterImage.EMPTY);
-        copiedIndex = image.orElse(ClusterImage.EMPTY).index();
+    /// The image in the copy; empty without a readable copy of this generation.
+    public synchronized ClusterImage copiedImage() {
+        var image = readCopy()
+                .filter(copy -> copy.generation() == running.number())
+                .map(SurvivingMetadata::image)
+                .orElse(ClusterImage.EMPTY);
+        copiedIndex = image.index();
         return image;
     }
 
