@@ -132,7 +132,13 @@ abstract class ObjectStoreContract {
         var puts = keys.stream()
                 .map(key -> store.startPut(key, ObjectBody.of(new byte[1])))
                 .toList();
-        store.await(Promise.allOf(puts)).forEach(StoreCalls::value);
+        var results = store.await(Promise.allOf(puts));
+        // SeaweedFS fails some of many concurrent PUTs, and asks for a retry
+        for (int i = 0; i < keys.size(); i++) {
+            boolean mayPass = results.get(i) instanceof StoreResult.Failed<Boolean>(var failure)
+                    && failure.kind() == StoreFailure.Kind.UNAVAILABLE;
+            value(mayPass ? store.put(keys.get(i), "x") : results.get(i));
+        }
         assertEquals(keys, store.listAll("t/").stream().map(Listing.Entry::key).toList());
         var first = value(store.listFolders("t/", ""));
         assertTrue(first.hasMore());
