@@ -244,6 +244,7 @@ final class LogOpener {
 
     /// See [LogDirectory#setAside].
     Path setAside(PartitionName name, Uuid topicId) throws IOException {
+        if (registry.find(name, topicId) != null) throw new IOException("log " + name + " is in use");
         deleteFromWal(new WalPartition(topicId, name));
         return strays.rename(name, Long.toString(logDir.clock().wallMs()));
     }

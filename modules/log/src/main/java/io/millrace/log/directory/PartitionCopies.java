@@ -3,11 +3,13 @@ package io.millrace.log.directory;
 import io.millrace.log.Log;
 import io.millrace.log.directory.DirectoryAssignments.Assignment;
 import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -59,6 +61,20 @@ public final class PartitionCopies {
 
     boolean wasReplaced(PartitionId partition, LogDirectory directory) {
         return assignments.wasReplaced(partition, directory.directoryId());
+    }
+
+    /// Sets aside a copy that is neither valid nor replaced. Otherwise a later move would continue it, and truncate
+    /// the records that only it has. Blocks.
+    public void setAsideIfUnexpected(PartitionId id, PartitionName name, LogDirectory directory) throws IOException {
+        var dir = directory.dir().resolve(name.directoryName());
+        if (wasReplaced(id, directory)
+                || directory.status().state() == LogDirStatus.State.FAILED
+                || !PartitionMetadataFile.read(directory.disk(), dir).equals(Optional.of(id.topicId()))) return;
+        var stray = directory.setAside(new StoredPartition(name.topic(), name.partition(), id.topicId(), dir));
+        LOG.warn(
+                "a second copy of partition {} is set aside in {}: it may have records that the cluster lacks",
+                name,
+                stray);
     }
 
     /// Whether a move to this directory is unfinished. A main directory in an earlier state does not know that a move

@@ -1,10 +1,8 @@
 package io.millrace.log.directory;
 
 import io.millrace.disk.TransientDiskException;
-import io.millrace.logdir.PartitionMetadataFile;
 import io.millrace.logdir.PartitionName;
 import io.millrace.model.InsertionOrdered;
-import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,7 +11,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
@@ -97,10 +94,8 @@ final class RelocatedPartitions {
         var origin = expected != null && expected.hasTraceOf(topicId, name) ? expected : null;
         // without the partition directory, the trace is only the last records, from the write-ahead log
         if (origin != null && origin.disk().isDirectory(origin.dir().resolve(name.directoryName()))) {
-            for (var other : candidates) {
-                if (isOnlyReplica) requireNotBehind(id, name, origin, other);
-                else setAside(id, name, other);
-            }
+            if (isOnlyReplica) for (var other : candidates) requireNotBehind(id, name, origin, other);
+            for (var other : candidates) copies.setAsideIfUnexpected(id, name, other);
             return null;
         }
         var found = new ArrayList<LogDirectory>();
@@ -115,21 +110,9 @@ final class RelocatedPartitions {
                     "%s is in %s, and nothing says which copy is valid: stop the node and move the older ones away"
                             .formatted(name, paths(found)));
         var latest = Collections.max(found, byProgress(name));
+        for (var other : found) if (other != latest) copies.setAsideIfUnexpected(id, name, other);
         LOG.info("{} was moved to {}", name, latest.dir());
         return latest;
-    }
-
-    /// Otherwise a later move would continue the unexpected copy, and truncate what the leader lacks.
-    private void setAside(PartitionId id, PartitionName name, LogDirectory other) throws IOException {
-        var dir = other.dir().resolve(name.directoryName());
-        if (copies.wasReplaced(id, other)
-                || other.status().state() == LogDirStatus.State.FAILED
-                || !PartitionMetadataFile.read(other.disk(), dir).equals(Optional.of(id.topicId()))) return;
-        var stray = other.setAside(new StoredPartition(name.topic(), name.partition(), id.topicId(), dir));
-        LOG.warn(
-                "a second copy of partition {} is set aside in {}: it may have records that the cluster lacks",
-                name,
-                stray);
     }
 
     /// The longer copy is not simply chosen, because each copy may have records that the other lacks.

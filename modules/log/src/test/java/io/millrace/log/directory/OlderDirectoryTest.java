@@ -124,6 +124,7 @@ class OlderDirectoryTest {
         moveTo(MAIN);
         restartWith(SECOND, older);
         assertEquals(3, log().endOffset());
+        assertEquals(0, openCopy(SECOND).endOffset(), "a move does not continue it");
     }
 
     @Test

@@ -3,8 +3,10 @@ package io.millrace.node.partition;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.StoredPartition;
+import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.PartitionId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,12 +40,20 @@ final class OldCopies {
     }
 
     /// Deletes the copies of partitions in one log directory, now or later. Blocks.
-    void delete(LogDirectory directory, List<StoredPartition> copies) {
+    void delete(LogDirectory directory, List<StoredPartition> copies) throws IOException {
         var needed = new ArrayList<StoredPartition>();
         for (var copy : copies) {
             if (logDirectories.copies().wasReplaced(copy) || images.get().wasDeleted(copy.topicId())) {
                 needed.add(copy);
+            } else if (state(copy, images.get())
+                    .filter(state -> !state.replicas().contains(nodeId))
+                    .isPresent()) {
+                var id = new PartitionId(copy.topicId(), copy.partition());
+                logDirectories
+                        .copies()
+                        .setAsideIfUnexpected(id, new PartitionName(copy.topic(), copy.partition()), directory);
             } else {
+                directory.strays().count(copy.dir());
                 LOG.warn(
                         "{} is kept, but not served: this node does not expect the partition there. If a disk was"
                                 + " restored, it may have records that the cluster lacks; otherwise delete it",
