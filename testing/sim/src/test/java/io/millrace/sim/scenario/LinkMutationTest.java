@@ -36,7 +36,7 @@ class LinkMutationTest {
                         "link.cutover.Promotion",
                         "shortfall",
                         new EmptyBody(),
-                        11),
+                        20),
                 new Mutation(
                         "leave transactions open at a failover",
                         "K9 L3 K8",

@@ -22,14 +22,14 @@ class MutationTest {
                         "log.Log",
                         "durableEnd",
                         new CallInstead("writtenEnd"),
-                        4),
+                        14),
                 new Mutation(
                         "acknowledge before the sync",
                         "R1",
                         "logdir.CommitWriter",
                         "commit",
                         new RemoveCall("sync"),
-                        16),
+                        10),
                 new Mutation(
                         "do not sync segments that are not in the write-ahead log",
                         "R1 R13",
@@ -43,29 +43,29 @@ class MutationTest {
                         "logdir.SegmentSync",
                         "syncBatches",
                         new RemoveCall("syncDirectory"),
-                        230),
+                        13),
                 new Mutation(
                         "reuse the write-ahead log before the segments are synced",
                         "R1 R13",
                         "logdir.WalReclaimer",
                         "syncSegmentsAndCheckpoint",
                         new RemoveCall("syncOneByOne"),
-                        537),
-                new Mutation("continue after a failed sync", "R15", "disk.LogDirHealth", "fail", new EmptyBody(), 20),
+                        388),
+                new Mutation("continue after a failed sync", "R15", "disk.LogDirHealth", "fail", new EmptyBody(), 22),
                 new Mutation(
                         "accept batches with a wrong checksum",
                         "R13 R3",
                         "log.segment.BatchCursor",
                         "crcMatches",
                         new ReturnValue(true),
-                        62),
+                        34),
                 new Mutation(
                         "accept write-ahead log frames with a wrong checksum",
                         "R1 R3",
                         "logdir.WalFrame",
                         "isValid",
                         new ReturnValue(true),
-                        588),
+                        1067),
                 new Mutation(
                         "do not truncate the torn tail",
                         "R13 R3",
@@ -107,7 +107,7 @@ class MutationTest {
                         "logdir.WalReplay",
                         "syncChangedSegments",
                         new EmptyBody(),
-                        79),
+                        211),
                 new Mutation(
                         "keep the leader epochs of truncated records",
                         "R4",
@@ -121,7 +121,7 @@ class MutationTest {
                         "log.recovery.EpochRecovery",
                         "rebuildEarlier",
                         new EmptyBody(),
-                        43),
+                        358),
                 new Mutation(
                         "keep the producer state of truncated records",
                         "P2 P1",
@@ -135,28 +135,28 @@ class MutationTest {
                         "log.producer.ProducerSnapshots",
                         "deleteAfter",
                         new EmptyBody(),
-                        31),
+                        382),
                 new Mutation(
                         "write checkpoints before the files are synced",
                         "R1 R13 R3",
                         "log.BackgroundSync",
                         "sync",
                         new EmptyBody(),
-                        9),
+                        6),
                 new Mutation(
                         "replace a small file before it is synced",
                         "R1",
                         "disk.AtomicTextFile",
                         "replace",
                         new RemoveCall("sync"),
-                        1),
+                        2),
                 new Mutation(
                         "do not sync the directory after a rename",
                         "R12 R13",
                         "disk.AtomicTextFile",
                         "replace",
                         new RemoveCall("syncDirectory"),
-                        6),
+                        5),
                 new Mutation(
                         "apply the checkpoints of a deleted topic to a new one of the same name",
                         "R12 R13",
@@ -170,7 +170,7 @@ class MutationTest {
                         "log.directory.LockedLogDir",
                         "createDirectories",
                         new RemoveCall("syncDirectory"),
-                        2),
+                        12),
                 new Mutation(
                         "keep the segments after a gap",
                         "R3 R1",
@@ -178,7 +178,7 @@ class MutationTest {
                         "deleteAfter",
                         new EmptyBody(),
                         10),
-                new Mutation("leave files open", "X5", "log.Segments", "closeFiles", new EmptyBody(), 18));
+                new Mutation("leave files open", "X5", "log.Segments", "closeFiles", new EmptyBody(), 2));
     }
 
     static List<Mutation> retryMutations() {
@@ -207,21 +207,21 @@ class MutationTest {
                         "log.recovery.TransactionRecovery",
                         "loadAborted",
                         new EmptyBody(),
-                        1),
+                        2),
                 new Mutation(
                         "treat an uncommitted transaction marker as committed",
                         "T2",
                         "log.recovery.TransactionRecovery",
                         "restoreUncommitted",
                         new EmptyBody(),
-                        2),
+                        22),
                 new Mutation(
                         "keep the aborted transactions of truncated records",
                         "T2 R1",
                         "log.index.TransactionIndex",
                         "truncateTo",
                         new EmptyBody(),
-                        27),
+                        16),
                 new Mutation(
                         "do not copy the aborted transactions of merged segments",
                         "T2 R1",
@@ -235,14 +235,14 @@ class MutationTest {
                         "log.CleanableLog",
                         "cleanableEnd",
                         new SetParameter(0, Long.MAX_VALUE),
-                        1),
+                        22),
                 new Mutation(
                         "swap in a segment that is not synced",
                         "R18 R1",
                         "log.compaction.CleanedSegment",
                         "finish",
                         new RemoveCall("sync"),
-                        1),
+                        10),
                 new Mutation(
                         "swap in an incomplete segment",
                         "R18 R1",
@@ -256,28 +256,28 @@ class MutationTest {
                         "log.recovery.SwapRecovery",
                         "run",
                         new EmptyBody(),
-                        3),
+                        68),
                 new Mutation(
                         "complete a segment swap without deleting the replaced segments",
                         "R18 R1",
                         "log.recovery.SwapRecovery",
                         "deleteReplaced",
                         new EmptyBody(),
-                        117),
+                        42),
                 new Mutation(
                         "treat an older marker as the end of a transaction",
                         "R18",
                         "log.compaction.MarkerLookahead",
                         "removeUpTo",
                         new EmptyBody(),
-                        2),
+                        10),
                 new Mutation(
                         "remove the last batch of a segment",
                         "R18 R1",
                         "log.compaction.CleaningRules",
                         "mustKeepBatch",
                         new ReturnValue(false),
-                        3));
+                        1));
     }
 
     static List<Mutation> replicationMutations() {
@@ -288,7 +288,7 @@ class MutationTest {
                         "log.Log",
                         "durableEnd",
                         new CallInstead("writtenEnd"),
-                        2180),
+                        1924),
                 new Mutation(
                         "assume that a follower has all records",
                         "R2 R9",
@@ -330,7 +330,7 @@ class MutationTest {
                         "replica.PartitionLeadership",
                         "isOfEarlierIncarnation",
                         new ReturnValue(false),
-                        1437),
+                        5648),
                 new Mutation(
                         "do not report the diverging epoch to followers",
                         "R4 R3",
@@ -365,14 +365,14 @@ class MutationTest {
                         "replica.FollowerState",
                         "resetReported",
                         new EmptyBody(),
-                        15),
+                        64),
                 new Mutation(
                         "do not repair corrupt records",
                         "L3",
                         "replica.Partition",
                         "hasCorruptRecords",
                         new ReturnValue(false),
-                        150),
+                        203),
                 new Mutation(
                         "restore a corrupt replica before it has left the ISR",
                         "R9 L3",
