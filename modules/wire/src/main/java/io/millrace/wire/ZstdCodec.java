@@ -15,6 +15,11 @@ final class ZstdCodec implements KafkaBatchDecompressor.Codec {
     private static final int PIECE_BYTES = 512 << 10;
     private static final ByteBuffer EMPTY = ByteBuffer.allocateDirect(0);
 
+    // the frame header of RFC 8878
+    private static final int MAGIC = 0x28b52ffd;
+    private static final int SINGLE_SEGMENT_FLAG = 0x20;
+    private static final int WINDOW_OF_128_MIB = 0x88;
+
     private final ZstdDecompressCtx context = new ZstdDecompressCtx();
     private final ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
     private ByteBuffer compressed = EMPTY;
@@ -39,7 +44,10 @@ final class ZstdCodec implements KafkaBatchDecompressor.Codec {
             if (isFirst) {
                 isFirst = false;
                 int bytes = decompressAll();
-                if (bytes >= 0) return piece.limit(bytes);
+                if (bytes >= 0) {
+                    checkWindows();
+                    return piece.limit(bytes);
+                }
                 if (maxBytes <= PIECE_BYTES) throw new RecordsTooLarge(maxBytes);
                 stream = new ZstdDecompressCtx();
             }
@@ -58,6 +66,16 @@ final class ZstdCodec implements KafkaBatchDecompressor.Codec {
         } catch (ZstdException e) {
             if (e.getErrorCode() == Zstd.errDstSizeTooSmall()) return -1;
             throw e;
+        }
+    }
+
+    /// Consumers decompress as a stream, which refuses a larger window. The frames are known to be well-formed.
+    private void checkWindows() throws MalformedRecords {
+        for (int at = compressed.position(); at < compressed.limit(); ) {
+            boolean hasWindow = compressed.getInt(at) == MAGIC && (compressed.get(at + 4) & SINGLE_SEGMENT_FLAG) == 0;
+            if (hasWindow && Byte.toUnsignedInt(compressed.get(at + 5)) > WINDOW_OF_128_MIB)
+                throw new MalformedRecords("the zstd window is larger than the 128 MiB that consumers accept");
+            at += (int) Zstd.findFrameCompressedSize(compressed.slice(at, compressed.limit() - at));
         }
     }
 

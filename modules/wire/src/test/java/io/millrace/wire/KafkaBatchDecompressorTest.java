@@ -80,6 +80,18 @@ class KafkaBatchDecompressorTest {
         }
     }
 
+    @Test
+    void aZstdWindowThatConsumersRefuseIsRefused() throws Exception {
+        var batch = randomBatch(new Random(1), CompressionType.ZSTD, 1, 40);
+        int windowDescriptor = RecordBatch.HEADER_BYTES + 5;
+        batch.bytes().put(windowDescriptor, (byte) 0x88);
+        assertEquals(read(batch).size(), scan(batch).size());
+
+        batch.bytes().put(windowDescriptor, (byte) 0x89);
+        assertThrows(MalformedRecords.class, () -> read(batch));
+        assertThrows(MalformedRecords.class, () -> scan(batch));
+    }
+
     /// What a consumer cannot read is refused, and nothing else. The scanner also requires consecutive offsets.
     @Test
     void damagedRecordsAreRefusedIfConsumersCannotReadThem() throws Exception {
