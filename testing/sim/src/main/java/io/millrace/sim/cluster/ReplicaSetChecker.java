@@ -181,7 +181,8 @@ final class ReplicaSetChecker {
         for (var replica : replicas.values()) {
             var directory =
                     image.node(replica.node()).map(node -> node.directoryId()).orElse(Uuid.ZERO_UUID);
-            if (!replica.hasLostRecords(committedEnd)) intactDirectories.put(replica.node(), directory);
+            if (!replica.hasLostRecords(committedEnd) && !replica.isDiskLost())
+                intactDirectories.put(replica.node(), directory);
             // only a comparison of the logs can show a loss in the same directory, and R7 checks its result
             else if (!state.isVerified(replica.node())
                     && directory.equals(intactDirectories.getOrDefault(replica.node(), directory))) continue;
