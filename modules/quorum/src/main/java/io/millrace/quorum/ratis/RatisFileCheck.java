@@ -108,8 +108,7 @@ final class RatisFileCheck {
     private long checkSegments(long snapshotIndex) throws IOException {
         long last = snapshotIndex;
         for (var segment : files.segments()) {
-            if (last >= 0 && segment.first() > last + 1)
-                throw lost(segmentDir.resolve("log_%d-%d".formatted(last + 1, segment.first() - 1)), "");
+            if (last >= 0 && segment.first() > last + 1) throw lost(fileWithEntries(last + 1, segment.first() - 1), "");
             long lastInSegment = segment.first() + segment.readEntries().size() - 1;
             if (!segment.isOpen() && lastInSegment < segment.last()) throw lost(segment.path(), "");
             last = Math.max(last, lastInSegment);
@@ -120,6 +119,13 @@ final class RatisFileCheck {
                 .findFirst();
         requireApplied(last, open.orElse(segmentDir.resolve("log_inprogress_" + (last + 1))));
         return last;
+    }
+
+    /// The segment of missing entries may have been purged for a snapshot that is missing now.
+    private Path fileWithEntries(long first, long last) throws IOException {
+        return RatisSnapshotFile.missingIn(files.snapshotDirectory()).stream()
+                .findFirst()
+                .orElse(segmentDir.resolve("log_%d-%d".formatted(first, last)));
     }
 
     private void requireApplied(long last, Path file) throws IOException {

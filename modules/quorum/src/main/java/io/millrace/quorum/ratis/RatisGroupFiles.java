@@ -83,6 +83,7 @@ final class RatisGroupFiles {
             var defect = snapshot.defect();
             if (!defect.isEmpty()) found.add("%s cannot be used, because %s".formatted(snapshot.path(), defect));
         }
+        for (var missing : RatisSnapshotFile.missingIn(snapshotDirectory())) found.add(missing + " is missing");
         return found.isEmpty() ? "there is no snapshot in " + snapshotDirectory() : String.join("; ", found);
     }
 

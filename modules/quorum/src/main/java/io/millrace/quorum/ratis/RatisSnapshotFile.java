@@ -48,6 +48,19 @@ record RatisSnapshotFile(Path path, TermIndex last) {
         return new SingleFileSnapshotInfo(new FileInfo(path, digest), last);
     }
 
+    /// The snapshots of which only the digest is left. A deletion removes the digest first.
+    static List<Path> missingIn(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) return List.of();
+        var missing = new ArrayList<Path>();
+        try (var digests = Files.newDirectoryStream(directory, "*.md5")) {
+            for (var digest : digests) {
+                var snapshot = Path.of(digest.toString().replaceFirst("\\.md5$", ""));
+                if (Files.notExists(snapshot)) missing.add(snapshot);
+            }
+        }
+        return missing;
+    }
+
     /// Writes a file. After a crash it has the old content or the new one.
     static void writeAtomically(Path path, byte[] bytes) throws IOException {
         var out = new AtomicFileOutputStream(path.toFile());
