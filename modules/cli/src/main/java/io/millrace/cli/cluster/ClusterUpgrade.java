@@ -49,7 +49,8 @@ final class ClusterUpgrade extends AdminCommand {
             "links copy topics from other clusters and from RabbitMQ",
             "leaders push records to their followers",
             "Kafka Streams applications can use streams groups",
-            "restarted replicas lead only after their logs were compared; unclean.leader.election.enable takes effect");
+            "restarted replicas lead only after their logs were compared; unclean.leader.election.enable takes effect",
+            "backups restore transactions whole and have delayed records, and deleted topics can be restored");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

@@ -27,7 +27,7 @@ public final class RecoveredMetadata {
     static final int NODE_ID_GAP = 100;
 
     /// Leader epochs must also be higher than those in any log, or replicas would not find where they diverge.
-    static final int EPOCH_GAP = 100_000;
+    public static final int EPOCH_GAP = 100_000;
 
     private RecoveredMetadata() {}
 

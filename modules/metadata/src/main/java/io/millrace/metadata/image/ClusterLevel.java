@@ -67,7 +67,11 @@ public enum ClusterLevel {
 
     /// A restarted node leads only after its logs were compared with other replicas, and
     /// `unclean.leader.election.enable` takes effect. Older releases cannot read such partition states.
-    VERIFIED_REPLICAS(17);
+    VERIFIED_REPLICAS(17),
+
+    /// Backups restore transactions whole and have delayed records, and single topics can be restored. Older releases
+    /// cannot read such backups.
+    CONSISTENT_BACKUPS(18);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -90,7 +94,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = VERIFIED_REPLICAS;
+    public static final ClusterLevel NEWEST = CONSISTENT_BACKUPS;
 
     private final short number;
 

@@ -38,6 +38,7 @@ class ClusterLevelTest {
         assertEquals(15, ClusterLevel.PUSHED_REPLICATION.number());
         assertEquals(16, ClusterLevel.STREAMS_GROUPS.number());
         assertEquals(17, ClusterLevel.VERIFIED_REPLICAS.number());
+        assertEquals(18, ClusterLevel.CONSISTENT_BACKUPS.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 

@@ -1,22 +1,18 @@
 package io.millrace.node.restore;
 
-import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.node.startup.StartupException;
-import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.store.ObjectStore;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.FileThread;
 import io.millrace.tiering.backup.StoredBackups;
-import io.millrace.tiering.format.ManifestCodec;
+import io.millrace.tiering.restore.RestorePlan;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,33 +155,28 @@ final class BackupSource implements AutoCloseable {
         return owner.value();
     }
 
-    /// The greatest timestamp of each partition with records in the store, or why its manifest cannot be read.
-    Map<PartitionId, StoreResult<Long>> newestTimestamps(ClusterImage image) throws InterruptedException {
-        var limiter = new ConcurrencyLimiter(MAX_MANIFESTS_AT_A_TIME);
-        var timestamps = new HashMap<PartitionId, StoreResult<Long>>();
-        var reads = new ArrayList<Promise<StoreResult<Long>>>();
-        for (var topic : image.remoteLogs().topics()) {
-            image.remoteLogs().ofTopic(topic).forEach((index, log) -> {
-                var objects = log.objects();
-                if (objects == null || !log.hasRecords()) return;
-                var partition = new PartitionId(topic, index);
-                var read =
-                        limiter.submit(() -> newestTimestamp(partition, objects.manifest()), () -> StoreResult.of(-1L));
-                read.thenAccept(result -> timestamps.put(partition, result));
-                reads.add(read);
-            });
-        }
-        await(Promise.allOf(reads));
-        return timestamps;
+    RestorePlan plan(Backup backup, boolean isReadOnly) throws StartupException, InterruptedException {
+        return require(() -> RestorePlan.of(backup, store, completions::add, isReadOnly));
     }
 
-    private Promise<StoreResult<Long>> newestTimestamp(PartitionId partition, ObjectRef manifest) {
-        return store.getAll(
-                        ObjectKeys.of(partition, manifest.id(), ObjectKeys.Kind.MANIFEST),
-                        manifest.sizeBytes(),
-                        completions::add)
-                .map(result -> result.flatMap(bytes -> ManifestCodec.decode(bytes, manifest))
-                        .map(read -> read.totals().maxTimestampMs()));
+    void write(RestorePlan plan, String clusterId) throws StartupException, InterruptedException {
+        require(() -> plan.write(clusterId));
+    }
+
+    /// The greatest timestamp of each partition whose manifest can be read.
+    Map<PartitionId, Long> newestTimestamps(RestorePlan plan) throws StartupException, InterruptedException {
+        var timestamps = new HashMap<PartitionId, Long>();
+        require(() -> Steps.forEachConcurrently(
+                List.copyOf(plan.logs().values()),
+                MAX_MANIFESTS_AT_A_TIME,
+                log -> log.contents()
+                        .map(result -> result.map(contents -> {
+                            contents.ifPresent(found -> timestamps.put(
+                                    log.stored().partition(),
+                                    found.manifest().totals().maxTimestampMs()));
+                            return true;
+                        }))));
+        return timestamps;
     }
 
     private <T> T require(Supplier<Promise<StoreResult<T>>> request) throws StartupException, InterruptedException {

@@ -13,7 +13,7 @@ import io.millrace.quorum.Quorum;
 import io.millrace.store.ObjectStores;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.TieringRuntime;
-import io.millrace.tiering.backup.Backup;
+import io.millrace.tiering.restore.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public final class Restore implements AutoCloseable {
     /// Null unless this start has to create the metadata.
     private @Nullable Prepared prepared;
 
-    private record Prepared(BackupSource source, Backup backup, RestoredDefaults defaults, String report) {}
+    private record Prepared(BackupSource source, RestorePlan plan, RestoredDefaults defaults, String report) {}
 
     private Restore(Path dataDir, boolean isReadOnly, Pause pause) {
         this.dataDir = dataDir;
@@ -98,10 +98,10 @@ public final class Restore implements AutoCloseable {
         var found = isReadOnly ? source.findNewest().withoutGroups() : source.findNewest();
         var owner = found.contents().owner();
         if (!isReadOnly && !owner.equals(clusterId) && !owner.equals(options.takeOver())) source.requireSilence(found);
-        var report = new RestoreReport(
-                source.location(), found, source.newestTimestamps(found.backup().image()), isReadOnly);
-        var defaults = new RestoredDefaults(found.backup(), settings);
-        prepared = new Prepared(source, found.backup(), defaults, report.text() + defaults.report());
+        var plan = source.plan(found.backup(), isReadOnly);
+        var report = new RestoreReport(source.location(), found, plan, source.newestTimestamps(plan), isReadOnly);
+        var defaults = new RestoredDefaults(plan.backup(), settings);
+        prepared = new Prepared(source, plan, defaults, report.text() + defaults.report());
     }
 
     /// The node may also belong to the cluster that owns the store. A store that is down does not stop its start.
@@ -127,7 +127,8 @@ public final class Restore implements AutoCloseable {
         var begun = prepared;
         if (begun == null) return;
         try {
-            files.begin(begun.backup(), begun.report());
+            if (!isReadOnly) begun.source().write(begun.plan(), identity.clusterId());
+            files.begin(begun.plan().backup(), begun.report());
             if (!isReadOnly) begun.source().takeOver(identity.clusterId());
             files.createLog(
                     RestoredMetadata.of(begun.defaults().image(), identity.clusterId(), identity.nodeId(), isReadOnly),

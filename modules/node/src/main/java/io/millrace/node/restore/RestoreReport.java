@@ -5,25 +5,30 @@ import io.millrace.metadata.image.ScramUser;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
-import io.millrace.store.StoreResult;
 import io.millrace.tiering.backup.Backup;
+import io.millrace.tiering.restore.RestorePlan;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// Tells the operator what a restore brings back, and up to where.
 ///
 /// @param location   of the object store
 /// @param timestamps see [BackupSource#newestTimestamps]
 record RestoreReport(
-        String location, BackupSource.Found found, Map<PartitionId, StoreResult<Long>> timestamps, boolean isReadOnly) {
+        String location,
+        BackupSource.Found found,
+        RestorePlan plan,
+        Map<PartitionId, Long> timestamps,
+        boolean isReadOnly) {
 
     /// Lines, each with its line break.
     String text() {
-        var backup = found.backup();
+        var backup = plan.backup();
         var lines = new ArrayList<String>();
         var clusterId = backup.image().clusterId();
         var what = isReadOnly ? "opened cluster " + clusterId + " read-only" : "restored cluster " + clusterId;
@@ -32,7 +37,7 @@ record RestoreReport(
         lines.add("  " + counts(backup));
         var empty = new ArrayList<String>();
         for (var topic : topics()) {
-            if (backup.image().remoteLogs().ofTopic(topic.id()).values().stream()
+            if (found.backup().image().remoteLogs().ofTopic(topic.id()).values().stream()
                     .anyMatch(RemoteLog::hasRecords)) addPartitions(topic, lines);
             else empty.add(topic.name());
         }
@@ -50,7 +55,7 @@ record RestoreReport(
     }
 
     private List<Topic> topics() {
-        return found.backup().image().topics().stream()
+        return plan.backup().image().topics().stream()
                 .filter(topic -> !topic.isInternal() && !topic.name().equals(TopicNameRules.SCHEMAS))
                 .sorted(Comparator.comparing(Topic::name))
                 .toList();
@@ -74,20 +79,24 @@ record RestoreReport(
     private void addPartitions(Topic topic, List<String> lines) {
         for (int index = 0; index < topic.partitions().size(); index++) {
             var partition = new PartitionId(topic.id(), index);
-            var log = found.backup().image().remoteLogs().of(partition);
+            var log = plan.backup().image().remoteLogs().of(partition);
             var records = log.hasRecords()
-                    ? "offsets %d to %d, %s".formatted(log.startOffset(), log.endOffset() - 1, newest(partition))
+                    ? "offsets %d to %d%s".formatted(log.startOffset(), log.endOffset() - 1, newest(partition))
                     : "no records, continues at offset " + log.endOffset();
-            lines.add("  %s-%d: %s".formatted(topic.name(), index, records));
+            var warnings = Objects.requireNonNull(plan.logs().get(partition)).warnings();
+            lines.add("  %s-%d: %s%s"
+                    .formatted(
+                            topic.name(),
+                            index,
+                            records,
+                            warnings.isEmpty() ? "" : ", WARNING: " + String.join("; ", warnings)));
         }
     }
 
     private String newest(PartitionId partition) {
-        return switch (timestamps.getOrDefault(partition, StoreResult.of(-1L))) {
-            case StoreResult.Success<Long>(var timestampMs) ->
-                timestampMs < 0 ? "without timestamps" : "up to " + time(timestampMs);
-            case StoreResult.Failed<Long>(var failure) -> "WARNING: its manifest cannot be read: " + failure.message();
-        };
+        var timestampMs = timestamps.get(partition);
+        if (timestampMs == null) return "";
+        return timestampMs < 0 ? ", without timestamps" : ", up to " + time(timestampMs);
     }
 
     private static String time(long wallMs) {

@@ -15,6 +15,8 @@ import org.apache.kafka.common.Uuid;
 /// generations/<cluster id>                             the number of the last recovery of its quorum
 /// checks/<node>                                        written and deleted by the check at each start
 /// backups/...                                          metadata, group offsets and schemas
+/// holds/<cluster id>/...                               reasons for which nothing is deleted
+/// notes/<cluster id>/topics/...                        what a restore has adopted, and since when garbage waits
 /// topics/<topic id>/<partition>/<epoch>-<nonce>.log    record batches; also .manifest and .page
 /// ```
 public final class ObjectKeys {
@@ -24,6 +26,8 @@ public final class ObjectKeys {
     public static final String CHECKS = "checks/";
     public static final String BACKUPS = "backups/";
     public static final String TOPICS = "topics/";
+    public static final String HOLDS = "holds/";
+    public static final String NOTES = "notes/";
 
     /// What an object of a partition contains.
     public enum Kind {
@@ -35,6 +39,10 @@ public final class ObjectKeys {
 
         Kind(String suffix) {
             this.suffix = suffix;
+        }
+
+        public boolean matches(String key) {
+            return key.endsWith(suffix);
         }
     }
 
@@ -52,6 +60,11 @@ public final class ObjectKeys {
 
     public static String prefix(PartitionId partition) {
         return prefix(partition.topicId()) + partition.index() + "/";
+    }
+
+    /// The key of a cluster's note about the objects below `prefix`.
+    public static String note(String clusterId, String prefix, String name) {
+        return NOTES + clusterId + "/" + prefix + name;
     }
 
     /// The id is in hexadecimal, because a folder may not tell upper from lower case.

@@ -5,14 +5,19 @@ import io.millrace.store.Listing;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Loops of asynchronous steps on one event loop. The first failure ends a loop. Steps that complete at once do
 /// not deepen the stack.
 public final class Steps {
+
+    private static final int CONFIRMATIONS = 2;
 
     private Steps() {}
 
@@ -56,6 +61,47 @@ public final class Steps {
     public static <T> Promise<StoreResult<Boolean>> forEach(
             List<T> items, Function<T, Promise<StoreResult<Boolean>>> step) {
         return forEach(items, () -> true, step);
+    }
+
+    /// Runs `step` for `width` items at a time. After a failure, no further step begins.
+    public static <T> Promise<StoreResult<Boolean>> forEachConcurrently(
+            List<T> items, int width, Function<T, Promise<StoreResult<Boolean>>> step) {
+        var remaining = new ArrayDeque<>(items);
+        var lanes = Stream.generate(() -> whileTrue(() -> !remaining.isEmpty(), () -> step.apply(remaining.remove()))
+                        .map(result -> {
+                            remaining.clear();
+                            return result;
+                        }))
+                .limit(width)
+                .toList();
+        return Promise.allOf(lanes).flatMap(results -> forEach(results, Promise::completed));
+    }
+
+    /// Reads an object. Empty if the store says several times that it is missing or corrupt.
+    public static <T> Promise<StoreResult<Optional<T>>> find(Supplier<Promise<StoreResult<T>>> read) {
+        return confirm(read)
+                .map(result -> result instanceof StoreResult.Failed<T>(var failure) && failure.isOfObject()
+                        ? StoreResult.of(Optional.<T>empty())
+                        : result.map(Optional::of));
+    }
+
+    /// Repeats a read that finds its object missing or corrupt, since a single response may be false.
+    public static <T> Promise<StoreResult<T>> confirm(Supplier<Promise<StoreResult<T>>> read) {
+        var outcome = read.get();
+        for (int i = 0; i < CONFIRMATIONS; i++)
+            outcome = outcome.flatMap(
+                    result -> result instanceof StoreResult.Failed<T>(var failure) && failure.isOfObject()
+                            ? read.get()
+                            : Promise.completed(result));
+        return outcome;
+    }
+
+    /// All entries of a listing.
+    public static Promise<StoreResult<List<Listing.Entry>>> listAll(
+            Function<String, Promise<StoreResult<Listing>>> list) {
+        var entries = new ArrayList<Listing.Entry>();
+        return forEachPage(list, page -> Promise.completed(StoreResult.of(entries.addAll(page.entries()))))
+                .map(result -> result.map(_ -> entries));
     }
 
     /// Passes each page of a listing to `step`.

@@ -31,6 +31,10 @@ public record Backup(
         if (topicDefaults != null) topicDefaults = Collections.unmodifiableMap(new TreeMap<>(topicDefaults));
     }
 
+    public Backup withImage(ClusterImage other) {
+        return new Backup(other, wallMs, intervalMs, groups, schemas, topicDefaults);
+    }
+
     /// The offsets with which groups continue after a restore.
     ///
     /// Invariant: none is beyond the restored end of its partition. Otherwise its group would skip new records.

@@ -8,6 +8,7 @@ import io.millrace.store.ObjectStore;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.BackupCodec.Decoded;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The backups in an object store, and the object that names its owner. Belongs to one event loop.
 public final class StoredBackups {
-
-    /// Further objects below `backups/` are not listed; a cluster keeps only a few.
-    private static final int MAX_KEYS = 10_000;
 
     private static final int MAX_OWNER_BYTES = 1_024;
 
@@ -71,18 +69,11 @@ public final class StoredBackups {
     }
 
     /// The backups of all clusters.
-    Promise<StoreResult<List<BackupKey>>> list() {
-        return list("", new ArrayList<>(), 0);
-    }
-
-    private Promise<StoreResult<List<BackupKey>>> list(String after, List<BackupKey> found, int listed) {
-        return StoreResult.then(store.list(ObjectKeys.BACKUPS, after, loop), page -> {
-            for (var entry : page.entries()) BackupKey.parse(entry.key()).ifPresent(found::add);
-            int total = listed + page.entries().size();
-            return page.hasMore() && total < MAX_KEYS
-                    ? list(page.lastKey(), found, total)
-                    : Promise.completed(StoreResult.of(found));
-        });
+    public Promise<StoreResult<List<BackupKey>>> list() {
+        return Steps.listAll(after -> store.list(ObjectKeys.BACKUPS, after, loop))
+                .map(result -> result.map(entries -> entries.stream()
+                        .flatMap(entry -> BackupKey.parse(entry.key()).stream())
+                        .toList()));
     }
 
     /// Reads the first of `candidates` that is intact. A failure of the store is no reason to take an older one.

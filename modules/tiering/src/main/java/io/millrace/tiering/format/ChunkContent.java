@@ -42,7 +42,7 @@ public record ChunkContent(ByteBuffer records, List<AbortedTransaction> aborted)
         return bytes.array();
     }
 
-    static int crc(ByteBuffer bytes) {
+    public static int crc(ByteBuffer bytes) {
         var crc = new CRC32C();
         crc.update(bytes.duplicate());
         return (int) crc.getValue();

@@ -2,6 +2,8 @@ package io.millrace.tiering.format;
 
 import io.millrace.log.EpochEnd;
 import io.millrace.log.EpochHistory;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.ObjectRef;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -41,6 +43,25 @@ public record Manifest(List<Page> pages, List<EpochHistory.Entry> epochs) {
     /// @throws IllegalArgumentException if the pages have a gap or an overlap
     public Totals totals() {
         return pages.stream().map(Page::totals).reduce(Totals::followedBy).orElseThrow();
+    }
+
+    /// What the metadata keeps of this manifest.
+    ///
+    /// @param done how far the objects are compacted
+    public ManifestSummary summary(ObjectRef ref, int lastEpoch, ManifestSummary.Compaction done) {
+        var totals = totals();
+        var first = firstObject();
+        var oldest = new ManifestSummary.Oldest(
+                first.offsets().end(), first.recordBytes(), first.times().lastAppendMs());
+        var compaction = new ManifestSummary.Compaction(
+                done.end(), Math.min(done.dirtyBytes(), totals.bytes()), done.dirtySinceMs(), totals.purgeMs());
+        return new ManifestSummary(
+                ref, totals.offsets(), lastEpoch, totals.objectCount(), totals.bytes(), oldest, compaction);
+    }
+
+    /// The leader epoch of an offset; -1 if it is unknown.
+    public int epochOf(long offset) {
+        return EpochHistory.of(epochs).epochOf(offset);
     }
 
     public RemoteObject firstObject() {

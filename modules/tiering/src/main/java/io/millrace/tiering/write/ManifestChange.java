@@ -156,22 +156,9 @@ public final class ManifestChange {
         if (!lastPage.isEmpty()) all.add(Page.Inline.of(lastPage));
         var totals = new Manifest(all).totals();
         var manifest = new Manifest(all, epochs.within(totals.offsets()));
-        var first = manifest.firstObject();
-        var oldest = new ManifestSummary.Oldest(
-                first.offsets().end(), first.recordBytes(), first.times().lastAppendMs());
-        var done = outcome.compaction();
-        var compaction = new ManifestSummary.Compaction(
-                done.end(), Math.min(done.dirtyBytes(), totals.bytes()), done.dirtySinceMs(), totals.purgeMs());
         return StoreResult.then(writeWhole(ObjectKeys.Kind.MANIFEST, ManifestCodec.encode(manifest)), ref -> {
             context.manifests().keep(ref, manifest);
-            var summary = new ManifestSummary(
-                    ref,
-                    totals.offsets(),
-                    outcome.lastEpoch(),
-                    totals.objectCount(),
-                    totals.bytes(),
-                    oldest,
-                    compaction);
+            var summary = manifest.summary(ref, outcome.lastEpoch(), outcome.compaction());
             return send(before, outcome, summary, leader);
         });
     }

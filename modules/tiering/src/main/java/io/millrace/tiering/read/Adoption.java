@@ -1,0 +1,48 @@
+package io.millrace.tiering.read;
+
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.model.Promise;
+import io.millrace.store.StoreResult;
+import java.util.Arrays;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/// Which objects of a partition a restore has adopted. All other objects of earlier clusters stay until an operator
+/// discards them, also if they arrive after the restore.
+///
+/// Its [Note] has the first leader epoch of the restored cluster, and then the sorted nonces of the adopted objects.
+public final class Adoption {
+
+    /// Of a partition that was not restored.
+    public static final Adoption NONE = new Adoption(new long[0]);
+
+    private static final String NAME = "adopted";
+
+    private final long[] numbers;
+
+    private Adoption(long[] numbers) {
+        this.numbers = numbers;
+    }
+
+    public static Adoption of(int firstEpoch, Stream<ObjectId> adopted) {
+        return new Adoption(LongStream.concat(
+                        LongStream.of(firstEpoch),
+                        adopted.mapToLong(ObjectId::nonce).sorted())
+                .toArray());
+    }
+
+    public static Promise<StoreResult<Adoption>> read(StoredObjects stored, String clusterId) {
+        return stored.note(clusterId, NAME).read().map(result -> result.map(Adoption::new));
+    }
+
+    public Promise<StoreResult<Boolean>> write(StoredObjects stored, String clusterId) {
+        return stored.note(clusterId, NAME).write(numbers);
+    }
+
+    /// Whether an earlier cluster has written the object, and the restore has not adopted it.
+    public boolean excludes(ObjectId id) {
+        return numbers.length > 0
+                && id.leaderEpoch() < numbers[0]
+                && Arrays.binarySearch(numbers, 1, numbers.length, id.nonce()) < 0;
+    }
+}

@@ -1,0 +1,116 @@
+package io.millrace.tiering.read;
+
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.metadata.image.ObjectRef;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.store.ObjectStore;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Note;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.format.ChunkContent;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.ManifestCodec;
+import io.millrace.tiering.format.Page;
+import io.millrace.tiering.format.RemoteObject;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/// Finds out what the store really has of one partition, so it uses no cache. Belongs to the thread of `loop`.
+public record StoredObjects(ObjectStore store, Executor loop, PartitionId partition) {
+
+    /// A manifest, with the objects of all its pages.
+    public record Contents(ObjectRef ref, Manifest manifest, List<RemoteObject> objects) {
+
+        /// The ids of the manifest, its pages and its objects.
+        public Stream<ObjectId> ids() {
+            var pages = manifest.pages().stream()
+                    .flatMap(page -> page instanceof Page.Stored stored
+                            ? Stream.of(stored.ref().id())
+                            : Stream.empty());
+            return Stream.concat(
+                    Stream.concat(Stream.of(ref.id()), pages), objects.stream().map(RemoteObject::id));
+        }
+    }
+
+    private static final int MAX_MANIFEST_BYTES = 64 << 20;
+
+    /// The sizes of the objects that nodes have written, by key. A listing may lack objects.
+    public Promise<StoreResult<NavigableMap<String, Long>>> list() {
+        return Steps.listAll(after -> store.list(ObjectKeys.prefix(partition), after, loop))
+                .map(result -> result.map(entries -> {
+                    var sizes = new TreeMap<String, Long>();
+                    for (var entry : entries)
+                        if (ObjectKeys.partitionOf(entry.key()).equals(Optional.of(partition))
+                                && ObjectKeys.idOf(entry.key()).isPresent()) sizes.put(entry.key(), entry.sizeBytes());
+                    return sizes;
+                }));
+    }
+
+    /// Empty if the manifest or one of its pages is missing or corrupt.
+    public Promise<StoreResult<Optional<Contents>>> contents(ObjectRef ref) {
+        return Steps.find(() -> StoreResult.then(manifest(ref), manifest -> {
+            var objects = new ArrayList<RemoteObject>();
+            return Steps.forEach(manifest.pages(), page -> objects(page).map(result -> result.map(objects::addAll)))
+                    .map(result -> result.map(_ -> new Contents(ref, manifest, objects)));
+        }));
+    }
+
+    public Promise<StoreResult<Manifest>> manifest(ObjectRef ref) {
+        return read(ref, ObjectKeys.Kind.MANIFEST)
+                .map(result -> result.flatMap(bytes -> ManifestCodec.decode(bytes, ref)));
+    }
+
+    /// The size and checksum of a manifest that no image names. A second read with them shows damage in transit.
+    public Promise<StoreResult<ObjectRef>> refOf(ObjectId manifest) {
+        return store.getAll(key(manifest, ObjectKeys.Kind.MANIFEST), MAX_MANIFEST_BYTES, loop)
+                .map(result ->
+                        result.map(bytes -> new ObjectRef(manifest, bytes.remaining(), ChunkContent.crc(bytes))));
+    }
+
+    private Promise<StoreResult<List<RemoteObject>>> objects(Page page) {
+        return switch (page) {
+            case Page.Inline inline -> Promise.completed(StoreResult.of(inline.objects()));
+            case Page.Stored(var ref, var _) ->
+                read(ref, ObjectKeys.Kind.PAGE)
+                        .map(result -> result.flatMap(bytes -> ManifestCodec.decodePage(bytes, ref)));
+        };
+    }
+
+    private Promise<StoreResult<ByteBuffer>> read(ObjectRef ref, ObjectKeys.Kind kind) {
+        return store.getAll(key(ref.id(), kind), ref.sizeBytes(), loop);
+    }
+
+    /// The ids of the `objects` that are missing or too short.
+    ///
+    /// @param listed from [#list]; only other objects cost a request
+    public Promise<StoreResult<Set<ObjectId>>> missing(List<RemoteObject> objects, Map<String, Long> listed) {
+        var missing = new LinkedHashSet<ObjectId>();
+        return Steps.forEach(objects, object -> {
+                    var key = key(object.id(), ObjectKeys.Kind.LOG);
+                    if (listed.getOrDefault(key, 0L) >= object.sizeBytes()) return Steps.done();
+                    return Steps.find(() -> store.get(key, object.sizeBytes() - 1, 1, loop))
+                            .map(result -> result.map(lastByte -> lastByte.isPresent() || missing.add(object.id())));
+                })
+                .map(result -> result.map(_ -> missing));
+    }
+
+    public String key(ObjectId id, ObjectKeys.Kind kind) {
+        return ObjectKeys.of(partition, id, kind);
+    }
+
+    /// A note of a cluster about this partition.
+    public Note note(String clusterId, String name) {
+        return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.prefix(partition), name));
+    }
+}

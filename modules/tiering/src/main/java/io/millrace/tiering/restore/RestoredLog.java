@@ -1,0 +1,145 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.log.EpochHistory;
+import io.millrace.metadata.controller.RecoveredMetadata;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.metadata.image.ObjectRef;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.Promise;
+import io.millrace.store.ObjectBody;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.TieringConfig;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.ManifestCodec;
+import io.millrace.tiering.format.Page;
+import io.millrace.tiering.format.RemoteObject;
+import io.millrace.tiering.format.Totals;
+import io.millrace.tiering.read.Adoption;
+import io.millrace.tiering.read.StoredObjects;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// What a restore makes of one partition. Changes stay in memory until [#write].
+public final class RestoredLog {
+
+    private final StoredObjects stored;
+    private final int highestEpoch;
+    private final Map<String, byte[]> newObjects = new LinkedHashMap<>();
+    private final List<String> warnings = new ArrayList<>();
+    private RemoteLog remote;
+
+    /// Null while the manifest is in the store.
+    private StoredObjects.@Nullable Contents replacement;
+
+    /// @param highestEpoch of the partition in the backup, and of all its objects
+    RestoredLog(StoredObjects stored, RemoteLog remote, int highestEpoch) {
+        this.stored = stored;
+        this.remote = remote;
+        this.highestEpoch = highestEpoch;
+    }
+
+    /// Empty if the partition has no objects, or its manifest is lost.
+    public Promise<StoreResult<Optional<StoredObjects.Contents>>> contents() {
+        var summary = remote.objects();
+        return summary == null || replacement != null
+                ? Promise.completed(StoreResult.of(Optional.ofNullable(replacement)))
+                : stored.contents(summary.manifest());
+    }
+
+    /// Gives the partition a new manifest. Its start offset advances to the first object.
+    ///
+    /// @param objects consecutive; may be empty
+    /// @param epochs  those of other offsets are left out
+    void replace(List<RemoteObject> objects, List<EpochHistory.Entry> epochs) {
+        newObjects.keySet().removeIf(key -> !ObjectKeys.Kind.LOG.matches(key));
+        if (objects.isEmpty()) {
+            replacement = null;
+            remote = new RemoteLog(remote.version(), remote.startOffset(), null);
+            return;
+        }
+        var totals = Totals.of(objects);
+        var offsets = totals.offsets();
+        var manifest = new Manifest(pagesOf(objects), EpochHistory.of(epochs).within(offsets));
+        var ref = add(ObjectKeys.Kind.MANIFEST, ManifestCodec.encode(manifest));
+        var uncompacted = new ManifestSummary.Compaction(
+                offsets.first(), totals.bytes(), objects.getFirst().times().firstAppendMs(), totals.purgeMs());
+        replacement = new StoredObjects.Contents(ref, manifest, List.copyOf(objects));
+        remote = new RemoteLog(
+                remote.version(),
+                Math.max(remote.startOffset(), offsets.first()),
+                manifest.summary(ref, manifest.epochOf(offsets.end() - 1), uncompacted));
+    }
+
+    private List<Page> pagesOf(List<RemoteObject> objects) {
+        int size = TieringConfig.Sizes.DEFAULT.pageObjects();
+        var pages = new ArrayList<Page>();
+        for (int first = 0; first < objects.size(); first += size) {
+            var page = Page.Inline.of(objects.subList(first, Math.min(first + size, objects.size())));
+            boolean isInner = first > 0 && first + size < objects.size();
+            pages.add(
+                    isInner
+                            ? new Page.Stored(
+                                    add(ObjectKeys.Kind.PAGE, ManifestCodec.encodePage(page.objects())), page.totals())
+                            : page);
+        }
+        return pages;
+    }
+
+    /// Plans a new object. No leader has its epoch, and its nonce follows from its bytes.
+    ObjectRef add(ObjectKeys.Kind kind, byte[] bytes) {
+        int crc = ObjectBody.of(bytes).crc32c();
+        var id = new ObjectId(firstEpoch() - 1, ((long) crc << Integer.SIZE) | bytes.length);
+        newObjects.put(stored.key(id, kind), bytes);
+        return new ObjectRef(id, bytes.length, crc);
+    }
+
+    /// The first leader epoch of the restored cluster.
+    private int firstEpoch() {
+        return Math.addExact(highestEpoch, RecoveredMetadata.EPOCH_GAP);
+    }
+
+    /// Stores the new objects, and which objects the restored cluster may delete later.
+    Promise<StoreResult<Boolean>> write(String clusterId) {
+        var written =
+                Steps.forEach(List.copyOf(newObjects.entrySet()), object -> put(object.getKey(), object.getValue()));
+        return StoreResult.then(
+                StoreResult.then(written, _ -> contents()),
+                contents -> Adoption.of(firstEpoch(), contents.stream().flatMap(StoredObjects.Contents::ids))
+                        .write(stored, clusterId));
+    }
+
+    private Promise<StoreResult<Boolean>> put(String key, byte[] bytes) {
+        return StoreResult.then(
+                        stored.store().put(key, ObjectBody.of(bytes), stored.loop()),
+                        _ -> stored.store().get(key, bytes.length - 1L, 1, stored.loop()))
+                .map(result -> result.map(_ -> true));
+    }
+
+    void warn(String warning) {
+        warnings.add(warning);
+    }
+
+    /// What the operator must know about this partition, each without a capital letter or a full stop.
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    public RemoteLog remote() {
+        return remote;
+    }
+
+    public StoredObjects stored() {
+        return stored;
+    }
+
+    int highestEpoch() {
+        return highestEpoch;
+    }
+}
