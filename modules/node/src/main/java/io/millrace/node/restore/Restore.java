@@ -153,7 +153,7 @@ public final class Restore implements AutoCloseable {
             return;
         }
         try {
-            if (isRestoring) new RestoreCompletion(tiering.backups(), quorum, pause).run(files.readBackup());
+            if (isRestoring) new RestoreCompletion(tiering.backups(), pause).run(files.readBackup());
             var report = files.readReport();
             report.lines().forEach(line -> LOG.info("{}", line.strip()));
             System.out.println(report + "  this report is in " + files.reportFile());

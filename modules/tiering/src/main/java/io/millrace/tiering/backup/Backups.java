@@ -8,10 +8,13 @@ import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shards;
+import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,16 +133,36 @@ public final class Backups {
         return access.context().peers().sendCommand(command, access.loop());
     }
 
+    /// The last step of a restore: writes what is not in the metadata, and then tells the controller. Fails until
+    /// the partitions are open and the coordinators loaded. Repeat it unless the failure is a refusal.
+    ///
+    /// @param backup that of the plan
+    public Promise<StoreResult<Boolean>> completeRestore(Backup backup) {
+        List<Supplier<Promise<StoreResult<Boolean>>>> steps = List.of(
+                () -> naming("the schemas", schemaLog.write(backup.schemas())),
+                () -> naming(
+                        "the offsets of groups",
+                        restoreGroups(backup.restoredGroups()).map(GroupRestore::outcomeOf)),
+                () -> naming(
+                        "the metadata",
+                        send(new StoreCommand.CompleteRestore())
+                                .map(response -> response instanceof ControllerResponse.Refused refused
+                                        ? StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, refused.message())
+                                        : StoreResult.of(true))));
+        return Steps.forEach(steps, Supplier::get);
+    }
+
+    private static Promise<StoreResult<Boolean>> naming(String part, Promise<StoreResult<Boolean>> work) {
+        return work.map(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
+                ? StoreResult.failed(failure.kind(), "%s (%s)".formatted(part, failure.message()))
+                : result);
+    }
+
     /// Gives groups their offsets during a restore. Can be repeated.
     ///
     /// @return the groups that lack offsets afterwards, each with its first error
     public Promise<Map<String, Errors>> restoreGroups(List<GroupOffsets> groups) {
         return GroupRestore.write(cluster, groups);
-    }
-
-    /// Writes the records of `_schemas` during a restore. Can be repeated.
-    public Promise<StoreResult<Boolean>> restoreSchemas(SchemaRecords schemas) {
-        return schemaLog.write(schemas);
     }
 
     /// The loop on which the methods must be called.

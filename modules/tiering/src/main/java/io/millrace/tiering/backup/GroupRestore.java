@@ -3,6 +3,8 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
 import io.millrace.request.ConcurrencyLimiter;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
@@ -57,6 +60,16 @@ final class GroupRestore {
             }
         }
         return Promise.allOf(requests).map(_ -> failed);
+    }
+
+    static StoreResult<Boolean> outcomeOf(Map<String, Errors> failedGroups) {
+        if (failedGroups.isEmpty()) return StoreResult.of(true);
+        var first = failedGroups.entrySet().iterator().next();
+        var kind = first.getValue().exception() instanceof RetriableException
+                ? StoreFailure.Kind.UNAVAILABLE
+                : StoreFailure.Kind.REFUSED;
+        return StoreResult.failed(
+                kind, "group %s: %s".formatted(first.getKey(), first.getValue().name()));
     }
 
     private static Promise<Errors> write(ClusterClient cluster, GroupOffsets group) {

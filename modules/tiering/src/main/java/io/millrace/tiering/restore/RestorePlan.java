@@ -2,6 +2,7 @@ package io.millrace.tiering.restore;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// What a restore makes of a backup, given what the store really has.
@@ -30,9 +32,15 @@ public record RestorePlan(Backup backup, Map<PartitionId, RestoredLog> logs) {
     /// @param isReadOnly then the plan needs no [#write]
     public static Promise<StoreResult<RestorePlan>> of(
             Backup backup, ObjectStore store, Executor loop, boolean isReadOnly) {
+        return of(backup, _ -> true, store, loop, isReadOnly);
+    }
+
+    /// The same for some topics. Transactions are whole within these, whatever the store has of other topics.
+    public static Promise<StoreResult<RestorePlan>> of(
+            Backup backup, Predicate<Topic> isWanted, ObjectStore store, Executor loop, boolean isReadOnly) {
         var logs = new LinkedHashMap<PartitionId, RestoredLog>();
         return Steps.forEachConcurrently(
-                        partitions(backup.image()),
+                        partitions(backup.image(), isWanted),
                         PARTITIONS_AT_A_TIME,
                         partition -> IntactLogSearch.run(
                                         new StoredObjects(store, loop, partition), backup.image(), !isReadOnly)
@@ -41,8 +49,9 @@ public record RestorePlan(Backup backup, Map<PartitionId, RestoredLog> logs) {
                         result.map(_ -> new RestorePlan(backup.withImage(imageWith(backup.image(), logs)), logs)));
     }
 
-    private static List<PartitionId> partitions(ClusterImage image) {
+    private static List<PartitionId> partitions(ClusterImage image, Predicate<Topic> isWanted) {
         return image.topics().stream()
+                .filter(isWanted)
                 .filter(topic -> !topic.isInternal() && !topic.name().equals(TopicNameRules.SCHEMAS))
                 .flatMap(topic -> IntStream.range(0, topic.partitions().size())
                         .mapToObj(index -> new PartitionId(topic.id(), index)))
