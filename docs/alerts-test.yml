@@ -429,6 +429,15 @@ tests:
       - {eval_time: 14m, expr: &alert 'count(ALERTS{alertname="MillraceObjectStoreUnusable",alertstate="firing"})'}
       - {eval_time: 16m, expr: *alert, exp_samples: [{value: 1}]}
 
+  - name: MillraceObjectStoreHeld
+    interval: 1m
+    input_series:
+      - series: 'millrace_object_store_holds{job="millrace",instance="n1"}'
+        values: '0x9 1x9'
+    promql_expr_test:
+      - {eval_time: 9m, expr: &alert 'count(ALERTS{alertname="MillraceObjectStoreHeld",alertstate="firing"})'}
+      - {eval_time: 12m, expr: *alert, exp_samples: [{value: 1}]}
+
   - name: MillraceUploadsBehind
     interval: 1m
     input_series:

@@ -337,6 +337,14 @@ groups:
           summary: "{{ $labels.instance }} cannot use the object store"
           action: "`millrace storage status` says why. Old records cannot be read, and the disks fill up."
 
+      - alert: MillraceObjectStoreHeld
+        expr: millrace_object_store_holds{job="millrace"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} finds newer or missing objects in the object store, and deletes nothing there"
+          action: "`millrace storage status` names the command that adopts or discards them."
+
       - alert: MillraceUploadsBehind
         expr: millrace_object_store_upload_lag_seconds{job="millrace"} > 300
         for: 5m

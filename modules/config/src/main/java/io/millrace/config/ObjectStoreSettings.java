@@ -67,6 +67,14 @@ public final class ObjectStoreSettings {
             .doc("How long an object stays in the store after its records were deleted or compacted, for readers that"
                     + " still use it.");
 
+    public static final ConfigKey<Duration> BACKUP_RETENTION = ConfigKey.ofMillis(
+                    "object.store.backup.retention.ms", Duration.ZERO)
+            .allow(
+                    v -> !v.isNegative() && v.compareTo(MAX_TIME) <= 0,
+                    "between 0 and 31536000000 (a year) milliseconds")
+            .doc(
+                    "How far back a restore can go: deleted records and topics stay in the store for this much longer. A day"
+                            + " (86400000) is recommended. It must be the same on all nodes.");
     public static final ConfigKey<Long> UPLOAD_RATE = rate("remote.log.manager.copy.max.bytes.per.second")
             .doc("The maximum number of bytes per second that a node uploads to the store.");
 
@@ -84,6 +92,7 @@ public final class ObjectStoreSettings {
             MAX_LOSS,
             CACHE_BYTES,
             DELETE_DELAY,
+            BACKUP_RETENTION,
             UPLOAD_RATE,
             DOWNLOAD_RATE);
 

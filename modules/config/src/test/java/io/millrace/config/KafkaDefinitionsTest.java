@@ -143,6 +143,7 @@ class KafkaDefinitionsTest {
                         "object.store.access.key.id",
                         "object.store.cache.bytes",
                         "object.store.delete.delay.ms",
+                        "object.store.backup.retention.ms",
                         "object.store.endpoint",
                         "object.store.max.loss.ms",
                         "object.store.path.style",

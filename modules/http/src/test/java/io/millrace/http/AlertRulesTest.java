@@ -62,6 +62,7 @@ class AlertRulesTest {
             "millrace_object_store_backup_age_seconds",
             "millrace_object_store_upload_lag_seconds",
             "millrace_object_store_usable",
+            "millrace_object_store_holds",
             "millrace_partitions_missing_replicas",
             "millrace_partitions_offline",
             "millrace_partitions_under_replicated",

@@ -220,13 +220,21 @@ public final class PartitionTiers {
                         local().firstRetainedOffset(
                                         settings().localRetentionMs(),
                                         settings().localRetentionBytes(),
-                                        Math.min(committed, remote.endOffset())));
+                                        endOfUploaded()));
                 if (logConfig().compaction().isEnabled()) local().rollIfOverdue();
             }
             advanceLocalStart(Math.min(start, committed));
         } catch (IOException e) {
             partition.goOffline(e);
         }
+    }
+
+    /// The store has a copy of the local records before this offset.
+    private long endOfUploaded() {
+        var reader = replication.remoteReader();
+        return reader != null && reader.mayLackRecords(partition.id())
+                ? log.startOffset()
+                : Math.min(remote().endOffset(), partition.highWatermark());
     }
 
     /// If a local segment has expired, so has everything before it.
@@ -246,10 +254,10 @@ public final class PartitionTiers {
     /// The oldest local segment, if it is closed and has been uploaded.
     public Optional<SegmentSpan> oldestUploadedSegment() {
         var oldest = local().segmentAt(log.startOffset());
-        long safeEnd = Math.min(remote().endOffset(), partition.highWatermark());
+
         boolean mayGo = !partition.isOffline()
                 && oldest.isClosed()
-                && oldest.offsets().end() <= safeEnd
+                && oldest.offsets().end() <= endOfUploaded()
                 && oldest.offsets().end() > log.startOffset();
         return mayGo ? Optional.of(oldest) : Optional.empty();
     }

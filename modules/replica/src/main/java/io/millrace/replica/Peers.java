@@ -21,6 +21,11 @@ public interface Peers {
     /// @param loop the caller's loop, on which the promise completes
     Promise<ControllerResponse> sendCommand(ControllerCommand command, Loop loop);
 
+    /// The index of this node's newest image, which has the outcome of every command that was answered.
+    default long imageIndex() {
+        return -1;
+    }
+
     /// Whether the metadata quorum has responded within half a session timeout. If not, other nodes may have taken
     /// over the partitions that this node leads, so nothing may be acknowledged as committed.
     ///

@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.log.EpochEnd;
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,11 @@ public interface RemoteReader {
     /// Where a leader epoch ends, if a later epoch begins in the store. Completes within seconds; empty if the
     /// store does not respond in time.
     Promise<Optional<EpochEnd>> findEndOfEpoch(Partition partition, int epoch);
+
+    /// Whether the store may lack records that count as uploaded, so that their segments must stay.
+    default boolean mayLackRecords(PartitionId partition) {
+        return false;
+    }
 
     /// Whether the store belongs to another cluster, so that nothing is uploaded.
     boolean isReadOnly();

@@ -7,6 +7,7 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.store.ObjectStore;
+import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.MeteredStore;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.access.StoreCheck;
@@ -28,6 +29,7 @@ public final class TieringRuntime {
 
     private final MeteredStore store;
     private final StoreCheck check;
+    private final Holds holds = new Holds();
     private final PerShard<StoreAccess> access;
     private final StoreAccess first;
     private final Backups backups;
@@ -43,7 +45,7 @@ public final class TieringRuntime {
         this.check = new StoreCheck(store, setup.config(), setup.generation(), firstShard, context);
         this.access = new PerShard<>(
                 shards,
-                shard -> new StoreAccess(shard, context, store, check, setup.config(), seed(idGenerator.get())));
+                shard -> new StoreAccess(shard, context, store, check, holds, setup.config(), seed(idGenerator.get())));
         this.first = access.all().getFirst();
         this.backups = new Backups(first, shards);
         var shared = new ShardTiering.Shared(shards.all().size());
@@ -73,6 +75,10 @@ public final class TieringRuntime {
                                 .max()
                                 .orElse(0)
                         / 1_000);
+        metrics.gauge(
+                "millrace_object_store_holds",
+                "Differences between the metadata and the object store that stop all deletion there",
+                holds::count);
         metrics.gauge(
                 "millrace_object_store_usable",
                 "Whether the last check of the object store succeeded: 0 or 1",
@@ -120,7 +126,7 @@ public final class TieringRuntime {
 
     /// What operators may ask about.
     public StorageQueries.Store forQueries() {
-        return new StorageQueries.Store(store, partitions);
+        return new StorageQueries.Store(store, partitions, backups);
     }
 
     public ShardTiering of(Shard shard) {

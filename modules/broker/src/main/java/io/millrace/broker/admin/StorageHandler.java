@@ -55,6 +55,9 @@ public final class StorageHandler
             return Promise.completed(new StorageAnswer.Failed(
                     Errors.CLUSTER_AUTHORIZATION_FAILED,
                     "verifying the object store needs the right to alter the cluster"));
+        if (query instanceof StorageQuery.Discard && !context.access().allowsInCluster(Operation.ALTER))
+            return Promise.completed(new StorageAnswer.Failed(
+                    Errors.CLUSTER_AUTHORIZATION_FAILED, "discarding objects needs the right to alter the cluster"));
         return queries.answer(context.shard(), query);
     }
 }

@@ -6,5 +6,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "storage",
         description = "Show and verify what is in the object store.",
-        subcommands = {StorageStatusCommand.class, StorageVerify.class})
+        subcommands = {StorageStatusCommand.class, StorageVerify.class, StorageDiscard.class})
 public final class StorageCommands {}

@@ -71,7 +71,7 @@ public final class StorageRequests {
     }
 
     /// Empty if the node is of a release that does not know the question.
-    private Optional<StorageAnswer> ask(int node, StorageQuery query, Duration timeout)
+    Optional<StorageAnswer> ask(int node, StorageQuery query, Duration timeout)
             throws IOException, InterruptedException {
         var request = StorageField.add(
                 StorageCodec.encode(query), new ListPartitionReassignmentsRequestData().setTopics(List.of()));

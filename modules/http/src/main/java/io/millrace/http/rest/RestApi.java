@@ -164,6 +164,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("GET", "transactions", none, TransactionsRoute::list);
         routes.add("GET", "storage", none, StorageRoutes::status);
         routes.add("POST", "storage/verify", none, StorageRoutes::verify);
+        routes.add("POST", "storage/discard", none, StorageRoutes::discard);
         LinkRoutes.addTo(routes);
         routes.add("GET", "metrics/history", Set.of("hours"), metrics::history);
         routes.add("GET", "metrics/topics", none, metrics::topics);

@@ -28,11 +28,22 @@ public final class StorageCodec {
 
     public static byte[] encode(StorageQuery query) {
         var out = new FieldWriter();
-        if (!(query instanceof StorageQuery.Verify(var topic, boolean isDeep, var cursor))) return QUERY.encode(1, out);
-        out.text(topic);
-        out.flag(isDeep);
-        out.text(cursor);
-        return QUERY.encode(2, out);
+        int type = switch (query) {
+            case StorageQuery.Status() -> 1;
+            case StorageQuery.Verify(var topic, boolean isDeep, var cursor) -> {
+                out.text(topic);
+                out.flag(isDeep);
+                out.text(cursor);
+                yield 2;
+            }
+            case StorageQuery.Discard(var topic, boolean isDryRun, boolean includesMissing) -> {
+                out.text(topic);
+                out.flag(isDryRun);
+                out.flag(includesMissing);
+                yield 3;
+            }
+        };
+        return QUERY.encode(type, out);
     }
 
     /// @throws UnreadableRecordException when the bytes are invalid, or were sent by a newer release
@@ -40,6 +51,7 @@ public final class StorageCodec {
         return QUERY.decode(bytes, (type, in) -> switch (type) {
             case 1 -> new StorageQuery.Status();
             case 2 -> new StorageQuery.Verify(in.text(), in.flag(), in.text());
+            case 3 -> new StorageQuery.Discard(in.text(), in.flag(), in.flag());
             default -> throw QUERY.unknownTypeError(type);
         });
     }
@@ -62,6 +74,10 @@ public final class StorageCodec {
                 out.number(code.code());
                 out.text(reason);
                 yield 3;
+            }
+            case StorageAnswer.Discarded(int partitions, long objects, long bytes, long missing) -> {
+                numbers(out, partitions, objects, bytes, missing);
+                yield 4;
             }
         };
         return ANSWER.encode(type, out);
@@ -86,6 +102,7 @@ public final class StorageCodec {
                         in.list(() -> new StorageFinding(in.choice(KINDS), in.text(), in.longNumber(), in.text())),
                         in.text());
             case 3 -> new StorageAnswer.Failed(Errors.forCode((short) in.number()), in.text());
+            case 4 -> new StorageAnswer.Discarded(in.number(), in.longNumber(), in.longNumber(), in.longNumber());
             default -> throw ANSWER.unknownTypeError(type);
         });
     }

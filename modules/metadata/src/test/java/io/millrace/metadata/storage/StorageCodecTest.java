@@ -18,7 +18,10 @@ class StorageCodecTest {
 
     @Test
     void queriesAreDecodedAsEncoded() {
-        for (var query : List.of(new StorageQuery.Status(), new StorageQuery.Verify("orders", true, "listed/ä")))
+        for (var query : List.of(
+                new StorageQuery.Status(),
+                new StorageQuery.Discard("orders", true, false),
+                new StorageQuery.Verify("orders", true, "listed/ä")))
             assertEquals(query, StorageCodec.decodeQuery(ByteBuffer.wrap(StorageCodec.encode(query))));
     }
 
@@ -31,6 +34,7 @@ class StorageCodecTest {
                         1, "s3://b", true, "down", 2, new StorageAnswer.Usage(3, 4, 5, 6, 7, 8, 9), List.of(partition)),
                 new StorageAnswer.Verified(
                         1, 2, List.of(new StorageFinding(StorageFinding.Kind.CORRUPT, "key", 3, "why")), "next"),
+                new StorageAnswer.Discarded(1, 2, 3, 4),
                 new StorageAnswer.Failed(Errors.KAFKA_STORAGE_ERROR, "why"));
         for (var answer : answers)
             assertEquals(answer, StorageCodec.decodeAnswer(ByteBuffer.wrap(StorageCodec.encode(answer))));

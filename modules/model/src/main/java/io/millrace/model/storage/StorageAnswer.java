@@ -42,6 +42,23 @@ public sealed interface StorageAnswer {
         public static final Usage NONE = new Usage(0, 0, 0, 0, 0, 0, 0);
     }
 
+    /// What a [StorageQuery.Discard] has deleted, or would delete.
+    ///
+    /// @param partitions how many it has looked at
+    /// @param missing    the missing objects whose records it gives up
+    record Discarded(int partitions, long objects, long bytes, long missing) implements StorageAnswer {
+
+        public static final Discarded NONE = new Discarded(0, 0, 0, 0);
+
+        public Discarded plus(Discarded other) {
+            return new Discarded(
+                    partitions + other.partitions,
+                    objects + other.objects,
+                    bytes + other.bytes,
+                    missing + other.missing);
+        }
+    }
+
     /// One step of a verification.
     ///
     /// @param objects how many objects with records it has checked

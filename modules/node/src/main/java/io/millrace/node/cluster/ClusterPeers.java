@@ -34,6 +34,11 @@ public record ClusterPeers(
         return quorum.submit(command, loop);
     }
 
+    @Override
+    public long imageIndex() {
+        return quorum.image().index();
+    }
+
     /// A single node is its own quorum, and may always acknowledge.
     @Override
     public boolean mayAcknowledge(long index) {

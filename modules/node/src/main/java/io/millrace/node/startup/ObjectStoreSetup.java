@@ -42,6 +42,7 @@ public final class ObjectStoreSetup {
         return new TieringConfig(
                 settings.get(ObjectStoreSettings.MAX_LOSS),
                 settings.get(ObjectStoreSettings.DELETE_DELAY),
+                settings.get(ObjectStoreSettings.BACKUP_RETENTION),
                 settings.get(ObjectStoreSettings.READ_ONLY),
                 new TieringConfig.Limits(
                         settings.get(ObjectStoreSettings.CACHE_BYTES),

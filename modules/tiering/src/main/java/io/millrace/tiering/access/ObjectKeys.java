@@ -48,6 +48,8 @@ public final class ObjectKeys {
 
     private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-9a-f]{16})\\.(log|manifest|page)");
     private static final Pattern TOPIC = Pattern.compile(TOPICS + "([0-9a-f]{16})([0-9a-f]{16})/");
+    private static final Pattern NOTE_OR_HOLD =
+            Pattern.compile("(notes|holds)/[\\w-]+/(backups|topics(/[0-9a-f]{32}/[0-9]+)?)/[a-z]+");
     private static final HexFormat HEX = HexFormat.of();
 
     private ObjectKeys() {}
@@ -65,6 +67,11 @@ public final class ObjectKeys {
     /// The key of a cluster's note about the objects below `prefix`.
     public static String note(String clusterId, String prefix, String name) {
         return NOTES + clusterId + "/" + prefix + name;
+    }
+
+    /// Whether a node may have written this key below [#NOTES] or [#HOLDS].
+    public static boolean isNoteOrHold(String key) {
+        return NOTE_OR_HOLD.matcher(key).matches();
     }
 
     /// The id is in hexadecimal, because a folder may not tell upper from lower case.

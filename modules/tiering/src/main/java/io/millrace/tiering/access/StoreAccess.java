@@ -1,6 +1,9 @@
 package io.millrace.tiering.access;
 
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
@@ -27,6 +30,7 @@ public final class StoreAccess {
     private final ShardContext context;
     private final ObjectStore store;
     private final StoreCheck check;
+    private final Holds holds;
     private final TieringConfig config;
     private final StoreTime time;
     private final SplittableRandom random;
@@ -34,11 +38,18 @@ public final class StoreAccess {
 
     /// @param seed differs between loops, nodes and starts
     public StoreAccess(
-            Shard shard, ShardContext context, ObjectStore store, StoreCheck check, TieringConfig config, long seed) {
+            Shard shard,
+            ShardContext context,
+            ObjectStore store,
+            StoreCheck check,
+            Holds holds,
+            TieringConfig config,
+            long seed) {
         this.shard = shard;
         this.context = context;
         this.store = store;
         this.check = check;
+        this.holds = holds;
         this.config = config;
         this.time = new StoreTime(context.clock(), config.tick());
         this.random = new SplittableRandom(seed);
@@ -62,9 +73,27 @@ public final class StoreAccess {
                 + Math.max(1, config.deleteDelay().toMillis());
     }
 
-    /// Whether that time has come, and the store is still this cluster's.
+    /// Whether that time has come, the store is still this cluster's, and nothing is held.
     public boolean mayDelete(long dueMs) {
-        return image().remoteLogs().clock().backupMs() >= dueMs && check.mayDelete();
+        return image().remoteLogs().clock().backupMs() >= dueMs && check.mayDelete() && holds.allowsDeletion();
+    }
+
+    /// Completes when this loop's image has everything that the controller had decided before the call.
+    public Promise<StoreResult<ClusterImage>> latestImage() {
+        var peers = context.peers();
+        return peers.sendCommand(new StoreCommand.AdvanceStoreClock(StoreClock.NONE), loop())
+                .flatMap(response -> response instanceof ControllerResponse.Refused refused
+                        ? Promise.completed(
+                                StoreResult.<ClusterImage>failed(StoreFailure.Kind.UNAVAILABLE, refused.message()))
+                        // in a later task, when the partitions have heard of the image too
+                        : shard.whenImageAt(peers.imageIndex())
+                                .flatMap(_ -> after(1))
+                                .map(_ -> StoreResult.of(image())));
+    }
+
+    /// This cluster's note about the objects below `prefix`.
+    public Note note(String prefix, String name) {
+        return new Note(store, loop(), ObjectKeys.note(image().clusterId(), prefix, name));
     }
 
     /// Completes on this loop after `delayNs`.
@@ -133,6 +162,10 @@ public final class StoreAccess {
 
     public StoreCheck check() {
         return check;
+    }
+
+    public Holds holds() {
+        return holds;
     }
 
     public TieringConfig config() {

@@ -6,8 +6,10 @@ import java.time.Duration;
 ///
 /// @param maxLoss     how old the newest records and metadata in the store may be, while the store works
 /// @param deleteDelay for how long an object stays after the last manifest that names it was replaced
+/// @param history     how far back backups reach, with the objects that they name
 /// @param isReadOnly  the store belongs to another cluster: nothing is written or deleted
-public record TieringConfig(Duration maxLoss, Duration deleteDelay, boolean isReadOnly, Limits limits, Sizes sizes) {
+public record TieringConfig(
+        Duration maxLoss, Duration deleteDelay, Duration history, boolean isReadOnly, Limits limits, Sizes sizes) {
 
     private static final Duration MAX_TICK = Duration.ofSeconds(30);
 

@@ -3,12 +3,11 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.TieringConfig;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,14 +21,11 @@ final class BackupWriter {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
 
-    /// How many backups are kept.
-    static final int GENERATIONS = 5;
-
     /// After each backup; the rest waits for the next one.
     private static final int MAX_DELETIONS = 20;
 
     /// See [StoreCheck#mayWrite] and [StoreCheck#mayDelete].
-    record Permissions(BooleanSupplier mayWrite, BooleanSupplier mayDelete) {}
+    record Permissions(BooleanSupplier mayWrite, BooleanSupplier mayDelete, Holds holds) {}
 
     /// The parts of a backup that are collected from other nodes.
     private record Parts(List<GroupOffsets> groups, SchemaRecords schemas) {
@@ -41,6 +37,7 @@ final class BackupWriter {
     private final ClusterClient cluster;
     private final SchemaLog schemaLog;
     private final Permissions permissions;
+    private final BackupRetention retention;
     private final TieringConfig config;
     private final int nodeId;
 
@@ -61,6 +58,7 @@ final class BackupWriter {
         this.cluster = cluster;
         this.schemaLog = schemaLog;
         this.permissions = permissions;
+        this.retention = new BackupRetention(stored, permissions.holds(), config);
         this.config = config;
         this.nodeId = nodeId;
     }
@@ -71,18 +69,18 @@ final class BackupWriter {
     Promise<StoreResult<StoreClock>> backUp(long wallMs) {
         // the backups of the lost quorum may be all that names the newest objects
         if (cluster.image().remoteLogs().isRecovering()) return Promise.completed(StoreResult.of(StoreClock.NONE));
-        return StoreResult.then(stored.list(), all -> {
-            var candidates = BackupKey.candidates(all, cluster.image().clusterId());
+        return StoreResult.then(stored.candidates(cluster.image().clusterId()), candidates -> {
             var now = BackupKey.of(cluster.image(), wallMs, nodeId);
-            // This node is behind, or a backup of a lost quorum has arrived late. Its backup would not count.
+            // this node is behind, or a clone of the cluster takes backups too
             if (!candidates.isEmpty()
                     && candidates.getFirst().clusterId().equals(now.clusterId())
-                    && candidates.getFirst().hasNewerImageThan(now))
-                return Promise.completed(
-                        StoreResult.of(new StoreClock(candidates.getFirst().clockMs() + 1, 0, 0)));
+                    && candidates.getFirst().hasNewerImageThan(now)) {
+                permissions.holds().compareAgain();
+                return Promise.completed(StoreResult.of(StoreClock.NONE));
+            }
             return StoreResult.then(
                     previousParts(candidates),
-                    previous -> collect(previous).flatMap(parts -> write(parts, wallMs, all)));
+                    previous -> collect(previous).flatMap(parts -> write(parts, wallMs, candidates)));
         });
     }
 
@@ -143,29 +141,19 @@ final class BackupWriter {
                 lastParts = parts;
             }
             // what is left of a failed backup would pile up while backups fail
-            return delete(isWritten ? obsolete(existing, key) : List.of(key))
-                    .map(_ -> result.map(_ -> new StoreClock(0, key.clockMs(), wallMs)));
+            var obsolete = isWritten
+                    ? retention.obsolete(existing, key, image)
+                    : Promise.completed(StoreResult.of(List.of(key)));
+            return StoreResult.then(
+                    obsolete, keys -> delete(keys).map(_ -> result.map(_ -> new StoreClock(0, key.clockMs(), wallMs))));
         });
-    }
-
-    /// The backups of other clusters stay for longer: one of them may be taking the store over just now.
-    private List<BackupKey> obsolete(List<BackupKey> existing, BackupKey written) {
-        long othersBeforeMs =
-                written.clockMs() - config.deleteDelay().plus(config.maxLoss()).toMillis();
-        var own = existing.stream()
-                .filter(key -> key.clusterId().equals(written.clusterId()) && key.compareTo(written) < 0)
-                .sorted(Comparator.reverseOrder())
-                .skip(GENERATIONS - 1);
-        var others = existing.stream()
-                .filter(key -> !key.clusterId().equals(written.clusterId()) && key.clockMs() < othersBeforeMs);
-        return Stream.concat(own, others).limit(MAX_DELETIONS).toList();
     }
 
     /// What cannot be deleted now is listed again for the next backup.
     private Promise<List<StoreResult<Boolean>>> delete(List<BackupKey> keys) {
         return Promise.allOf(
                 permissions.mayDelete().getAsBoolean()
-                        ? keys.stream().map(stored::delete).toList()
+                        ? keys.stream().limit(MAX_DELETIONS).map(stored::delete).toList()
                         : List.of());
     }
 

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 public final class Backups {
 
     private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
+    private static final int LOGGED_FAILURES = 8;
 
     private final StoreAccess access;
     private final ClusterClient cluster;
@@ -37,6 +38,9 @@ public final class Backups {
     private final BackupAdoption adoption;
     private final BackupSchedule schedule;
     private final BackupDuty duty;
+    private final NewerBackups newer;
+    private boolean isComparing;
+    private int failedComparisons;
     private boolean isFailing;
 
     /// Of the newest backup; without one, the start of this node. Read by the thread that collects metrics.
@@ -46,7 +50,8 @@ public final class Backups {
     public Backups(StoreAccess access, Shards shards) {
         var context = access.context();
         var stored = new StoredBackups(access.store(), access.loop(), access::onFileThread);
-        var permissions = new BackupWriter.Permissions(access.check()::mayWrite, access.check()::mayDelete);
+        var permissions =
+                new BackupWriter.Permissions(access.check()::mayWrite, access.check()::mayDelete, access.holds());
         this.access = access;
         this.cluster = new NodeClient(access, shards);
         this.schemaLog = new SchemaLog(cluster, access::onFileThread);
@@ -61,6 +66,7 @@ public final class Backups {
                 access.config().isReadOnly());
         this.schedule =
                 new BackupSchedule(access::nowNs, access::after, access.config().tick(), this::run);
+        this.newer = new NewerBackups(access, stored);
         this.duty = new BackupDuty(context.nodeId());
         this.backupWallMs = context.clock().wallMs();
         context.metrics()
@@ -73,6 +79,7 @@ public final class Backups {
     /// Called after the loop has applied a new image.
     public void onMetadataUpdate(ClusterImage before) {
         adoption.poll();
+        if (before.clusterId().isEmpty() || before.remoteLogs().isRecovering()) compare();
         var logs = access.image().remoteLogs();
         if (logs.clock().backupWallMs() != 0) backupWallMs = logs.clock().backupWallMs();
         duty.onClock(before.remoteLogs().clock(), logs.clock());
@@ -86,7 +93,43 @@ public final class Backups {
     public void tick() {
         // the owner of the store may be gone, so a read-only cluster does not count missing backups
         if (!access.config().isReadOnly()) duty.onTick();
-        if (!isResponsible()) return;
+        if (access.check().mayWrite()) compare();
+        startRound();
+    }
+
+    /// Looks for newer backups until there are none, and reads the holds of partitions.
+    private void compare() {
+        if (isComparing
+                || access.config().isReadOnly()
+                || access.image().clusterId().isEmpty()) return;
+        isComparing = true;
+        var compared = access.holds().isCurrent()
+                ? Steps.done()
+                : newer.find()
+                        .map(result -> result.map(_ -> {
+                            startRound();
+                            return true;
+                        }));
+        StoreResult.then(compared, _ -> access.holds().refresh(access)).thenAccept(result -> {
+            if (!(result instanceof StoreResult.Failed<Boolean>(var failure))) {
+                isComparing = false;
+                failedComparisons = 0;
+                return;
+            }
+            if (++failedComparisons == LOGGED_FAILURES)
+                LOG.warn("the object store cannot be compared with the metadata: {}", failure.message());
+            access.after(Math.min(
+                            access.backoffNs(failedComparisons),
+                            access.config().tick().toNanos()))
+                    .thenAccept(_ -> {
+                        isComparing = false;
+                        compare();
+                    });
+        });
+    }
+
+    private void startRound() {
+        if (!isResponsible() || !(access.config().isReadOnly() || access.holds().isCurrent())) return;
         if (!access.config().isReadOnly())
             advance(new StoreClock(Math.max(1, access.time().nowMs()), 0, 0));
         schedule.onTick();
@@ -99,7 +142,9 @@ public final class Backups {
 
     private Promise<Boolean> run() {
         boolean isReadOnly = access.config().isReadOnly();
-        if (!isResponsible() || !(isReadOnly || access.check().mayWrite())) return Promise.completed(false);
+        if (!isResponsible()
+                || !(isReadOnly || (access.check().mayWrite() && access.holds().isCurrent())))
+            return Promise.completed(false);
         var round = isReadOnly
                 ? follower.follow()
                 : writer.backUp(access.context().clock().wallMs());
@@ -163,6 +208,10 @@ public final class Backups {
     /// @return the groups that lack offsets afterwards, each with its first error
     public Promise<Map<String, Errors>> restoreGroups(List<GroupOffsets> groups) {
         return GroupRestore.write(cluster, groups);
+    }
+
+    public NewerBackups newer() {
+        return newer;
     }
 
     /// The loop on which the methods must be called.

@@ -7,6 +7,7 @@ import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.BackupCodec.Decoded;
@@ -46,9 +47,17 @@ public final class StoredBackups {
 
     public Promise<StoreResult<Contents>> contents() {
         return StoreResult.then(
-                owner(),
-                owner ->
-                        list().map(listed -> listed.map(all -> new Contents(owner, BackupKey.candidates(all, owner)))));
+                owner(), owner -> candidates(owner).map(result -> result.map(keys -> new Contents(owner, keys))));
+    }
+
+    /// See [BackupKey#candidates]. Earlier clusters may have left thousands of backups, which are listed only if
+    /// needed.
+    Promise<StoreResult<List<BackupKey>>> candidates(String clusterId) {
+        var listed = clusterId.isEmpty()
+                ? list()
+                : StoreResult.then(
+                        listOf(clusterId), own -> own.isEmpty() ? list() : Promise.completed(StoreResult.of(own)));
+        return listed.map(result -> result.map(keys -> BackupKey.candidates(keys, clusterId)));
     }
 
     /// The id of the cluster that owns the store; empty if none does.
@@ -70,7 +79,15 @@ public final class StoredBackups {
 
     /// The backups of all clusters.
     public Promise<StoreResult<List<BackupKey>>> list() {
-        return Steps.listAll(after -> store.list(ObjectKeys.BACKUPS, after, loop))
+        return listBelow(ObjectKeys.BACKUPS);
+    }
+
+    Promise<StoreResult<List<BackupKey>>> listOf(String clusterId) {
+        return listBelow(ObjectKeys.BACKUPS + clusterId + "/");
+    }
+
+    private Promise<StoreResult<List<BackupKey>>> listBelow(String prefix) {
+        return Steps.listAll(after -> store.list(prefix, after, loop))
                 .map(result -> result.map(entries -> entries.stream()
                         .flatMap(entry -> BackupKey.parse(entry.key()).stream())
                         .toList()));
@@ -123,6 +140,11 @@ public final class StoredBackups {
                     : StoreResult.failed(
                             StoreFailure.Kind.INVALID, "the store returns other bytes than were written")));
         });
+    }
+
+    /// The wall-clock times of the backups that [BackupRetention] does not thin out.
+    Note pins(String clusterId) {
+        return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.BACKUPS, "pinned"));
     }
 
     Promise<StoreResult<Boolean>> delete(BackupKey key) {

@@ -2,13 +2,17 @@ package io.millrace.tiering.lead;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Promise;
-import io.millrace.store.StoreFailure;
+import io.millrace.store.Listing;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.read.Leftovers;
+import io.millrace.tiering.write.Deletions;
+import io.millrace.tiering.write.Retirements;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,14 +24,8 @@ import org.slf4j.LoggerFactory;
 public final class DeletedTopics {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeletedTopics.class);
-    private static final int MAX_DELETING = 8;
-
-    /// Uploads that were under way may arrive after a topic's objects are deleted. So the store is searched again
-    /// after this many delays of deletions.
-    private static final int DELAYS_PER_SEARCH = 72;
 
     private final StoreAccess access;
-    private final Permits deletions = new Permits(MAX_DELETING);
 
     /// The topics that were deleted in this image are next; null if no search is planned.
     private @Nullable ClusterImage planned;
@@ -53,14 +51,11 @@ public final class DeletedTopics {
         else if (!isRunning && access.mayDelete(dueMs)) run(image);
     }
 
+    /// Uploads that were under way may arrive after a topic's objects are deleted, so the search is repeated.
     private void plan() {
         long idleMs = access.time().nowMs() - dueMs;
         if (!hasNewDeletions
-                && idleMs
-                        < DELAYS_PER_SEARCH
-                                * Math.max(
-                                        access.config().deleteDelay().toMillis(),
-                                        access.config().tick().toMillis())) return;
+                && idleMs < Retirements.searchInterval(access.config()).toMillis()) return;
         hasNewDeletions = false;
         planned = access.image();
         dueMs = access.deletionDueMs();
@@ -69,21 +64,22 @@ public final class DeletedTopics {
     /// A topic whose objects cannot be deleted holds up neither the other topics, nor those that are deleted later.
     private void run(ClusterImage image) {
         isRunning = true;
-        var firstFailure = new ArrayList<StoreResult<Boolean>>(1);
-        Steps.forEachPage(
-                        after -> access.store().listFolders(ObjectKeys.TOPICS, after, access.loop()),
-                        page -> Steps.forEach(
-                                page.entries(),
-                                folder -> ObjectKeys.topicOf(folder.key())
-                                        .filter(image::wasDeleted)
-                                        .map(this::deleteObjects)
-                                        .orElseGet(Steps::done)
-                                        .flatMap(result -> {
-                                            if (result instanceof StoreResult.Failed<Boolean> && firstFailure.isEmpty())
-                                                firstFailure.add(result);
-                                            return Steps.done();
-                                        })))
-                .map(listed -> firstFailure.isEmpty() ? listed : firstFailure.getFirst())
+        var outcomes = new ArrayList<StoreResult<Boolean>>();
+        var expired = StoreResult.then(
+                Steps.listAll(after -> access.store().listFolders(ObjectKeys.TOPICS, after, access.loop())),
+                folders -> Retirements.expired(
+                        access,
+                        ObjectKeys.TOPICS,
+                        folders.stream()
+                                .flatMap(folder -> ObjectKeys.topicOf(folder.key()).stream())
+                                .filter(image::wasDeleted)
+                                .toList(),
+                        Uuid::getLeastSignificantBits));
+        var tried = StoreResult.then(
+                expired,
+                topics -> Steps.forEach(
+                        topics, topic -> deleteObjects(topic).map(result -> StoreResult.of(outcomes.add(result)))));
+        StoreResult.then(tried, _ -> Steps.forEach(outcomes, Promise::completed))
                 .thenAccept(result -> {
                     isRunning = false;
                     if (result instanceof StoreResult.Failed<Boolean>(var failure)) {
@@ -95,21 +91,26 @@ public final class DeletedTopics {
                 });
     }
 
+    /// What a restore has not adopted stays, and so do the notes that say so.
     private Promise<StoreResult<Boolean>> deleteObjects(Uuid topic) {
         var prefix = ObjectKeys.prefix(topic);
-        return Steps.forEachPage(after -> access.store().list(prefix, after, access.loop()), page -> {
-            var results = page.entries().stream()
-                    .filter(entry -> entry.key().startsWith(prefix))
-                    .map(entry -> deletions.run(1, () -> delete(entry.key())))
-                    .toList();
-            return Promise.allOf(results).flatMap(all -> Steps.forEach(all, Promise::completed));
-        });
+        var leftovers = new Leftovers(access);
+        var deleted = deleteBelow(prefix, page -> leftovers.select(page, false));
+        return StoreResult.then(
+                deleted,
+                _ -> leftovers.hasFoundAny()
+                        ? Steps.done()
+                        : deleteBelow(access.note(prefix, "").key(), page -> Promise.completed(StoreResult.of(page))));
     }
 
-    private Promise<StoreResult<Boolean>> delete(String key) {
-        return access.mayDelete(dueMs)
-                ? access.store().delete(key, access.loop())
-                : Promise.completed(StoreResult.failed(
-                        StoreFailure.Kind.UNAVAILABLE, "it is not certain that the store is still this cluster's"));
+    private Promise<StoreResult<Boolean>> deleteBelow(
+            String prefix, Function<List<Listing.Entry>, Promise<StoreResult<List<Listing.Entry>>>> filter) {
+        return Steps.forEachPage(
+                after -> access.store().list(prefix, after, access.loop()),
+                page -> StoreResult.then(
+                        filter.apply(page.entries().stream()
+                                .filter(entry -> entry.key().startsWith(prefix))
+                                .toList()),
+                        objects -> Deletions.run(access, objects, () -> access.mayDelete(dueMs))));
     }
 }

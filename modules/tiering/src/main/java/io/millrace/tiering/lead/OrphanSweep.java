@@ -1,50 +1,45 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
-import io.millrace.store.Listing;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.ObjectKeys;
-import io.millrace.tiering.access.Steps;
-import io.millrace.tiering.read.NamedObjects;
-import io.millrace.tiering.write.Leadership;
+import io.millrace.tiering.write.Retirements;
 import io.millrace.tiering.write.WriteContext;
-import java.util.Optional;
 
-/// Finds the objects of a partition that no manifest names, and none can: those of earlier leader epochs, and
-/// those of this leader's changes that have ended. The listing only says what to look at; it proves nothing.
+/// Acts on the [Inventory] of a partition.
+///
+/// Invariant: nothing becomes garbage while the partition has missing objects or unknown records. An orphan may then
+/// be the last copy of its records.
 final class OrphanSweep {
 
-    private final WriteContext context;
-    private final Leadership leadership;
-    private final long endedIds;
+    private OrphanSweep() {}
 
-    /// @param endedIds how many of the leader's ids belong to changes that have ended
-    OrphanSweep(WriteContext context, Leadership leadership, long endedIds) {
-        this.context = context;
-        this.leadership = leadership;
-        this.endedIds = endedIds;
-    }
-
-    /// @return whether all orphans have been added to the garbage
-    Promise<StoreResult<Boolean>> run() {
+    /// @return whether there is nothing to do until the next regular sweep
+    static Promise<StoreResult<Boolean>> run(WriteContext context, PartitionId partition, Inventory inventory) {
         var access = context.access();
-        var prefix = ObjectKeys.prefix(leadership.id());
+        var holds = access.holds();
+        var missing = new Hold(Hold.Reason.MISSING, partition);
+        if (!inventory.isComplete()) return holds.place(missing, access).map(result -> result.map(_ -> false));
         return StoreResult.then(
-                        NamedObjects.load(context.manifests(), leadership.id(), leadership.remote()),
-                        named -> Steps.forEachPage(
-                                after -> access.store().list(prefix, after, access.loop()),
-                                page -> collect(page, named)))
-                .map(result -> result.map(_ -> !context.garbage().isFull()));
+                holds.release(missing, access),
+                _ -> inventory.hasUnknownRecords() || holds.has(Hold.Reason.UNKNOWN, partition)
+                        ? holds.place(new Hold(Hold.Reason.UNKNOWN, partition), access)
+                                .map(result -> result.map(_ -> false))
+                        : collect(context, partition, inventory));
     }
 
-    private Promise<StoreResult<Boolean>> collect(Listing page, NamedObjects named) {
-        for (var entry : page.entries()) {
-            boolean isOrphan = ObjectKeys.partitionOf(entry.key()).equals(Optional.of(leadership.id()))
-                    && ObjectKeys.idOf(entry.key())
-                            .filter(id -> leadership.ids().isBefore(id, endedIds) && !named.contains(id))
-                            .isPresent();
-            if (isOrphan) context.garbage().add(entry.key());
-        }
-        return Steps.done();
+    private static Promise<StoreResult<Boolean>> collect(
+            WriteContext context, PartitionId partition, Inventory inventory) {
+        return Retirements.expired(
+                        context.access(),
+                        ObjectKeys.prefix(partition),
+                        inventory.retired(),
+                        entry -> Inventory.idOf(entry).nonce())
+                .map(result -> result.map(expired -> {
+                    expired.forEach(entry -> context.garbage().add(entry.key()));
+                    return !context.garbage().isFull();
+                }));
     }
 }

@@ -2,20 +2,28 @@ package io.millrace.tiering.lead;
 
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shards;
+import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.Permits;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.compaction.StoreCompaction;
+import io.millrace.tiering.write.Deletions;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.ManifestChange;
+import io.millrace.tiering.write.Retirements;
 import io.millrace.tiering.write.WriteContext;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,9 +40,6 @@ final class PartitionLeader {
 
     /// After so many failures in a row the reason is logged.
     private static final int LOGGED_FAILURES = 3;
-
-    /// Sweeps are this many delays of deletions apart: twelve hours by default.
-    private static final int DELAYS_PER_SWEEP = 72;
 
     /// The pause after a failed compaction doubles so many times: up to about two hours by default.
     private static final int MAX_COMPACTION_BACKOFFS = 8;
@@ -60,7 +65,11 @@ final class PartitionLeader {
     /// A compaction that has written its objects, and waits for the commit.
     private @Nullable StoreCompaction compacted;
 
+    /// The missing objects that an operator has discarded.
+    private Set<ObjectId> givenUp = Set.of();
+
     private boolean isSweeping;
+    private boolean wasHeld;
     private int failures;
     private int compactionFailures;
     private long nextChangeNs;
@@ -93,9 +102,12 @@ final class PartitionLeader {
             return;
         }
         if (!access.check().mayWrite() || !access.check().status().isUsable()) return;
-        if (!isSweeping && hasPassed(nextSweepNs) && partition.logEndOffset() > 0) sweep();
+        if (!access.holds().isCurrent()) return;
+        if (isSweepDue(partition)) sweep();
         if (compacted != null) {
             runChange("its compaction cannot be committed", this::commitCompaction);
+        } else if (!isCompacting && !givenUp.isEmpty()) {
+            runChange("its missing objects cannot be given up", this::giveUpMissing);
         } else if (summary != null && !isCompacting && isExpiryDue(partition, summary)) {
             nextExpiryNs = access.nowNs() + access.config().tick().toNanos();
             runChange("its old objects cannot be dropped", this::expire);
@@ -116,6 +128,7 @@ final class PartitionLeader {
             changeFirstId = NO_ID;
             if (result instanceof StoreResult.Failed<Boolean>(var failure)) {
                 nextChangeNs = access.nowNs() + access.backoffNs(++failures);
+                if (failures == LOGGED_FAILURES && failure.isOfObject()) nextSweepNs = access.nowNs();
                 if (failures == LOGGED_FAILURES)
                     LOG.warn("partition {}: {} now: {}", name(), problem, failure.message());
                 return;
@@ -207,24 +220,74 @@ final class PartitionLeader {
         nextCompactionNs = access.nowNs() + (access.config().tick().toNanos() << compactionFailures);
     }
 
+    private boolean isSweepDue(Partition partition) {
+        boolean isHeld = access.holds().has(Hold.Reason.MISSING, leadership.id());
+        if (isHeld && !wasHeld) nextSweepNs = access.nowNs();
+        wasHeld = isHeld;
+        return !isSweeping && hasPassed(nextSweepNs) && (isHeld || partition.logEndOffset() > 0);
+    }
+
     private void sweep() {
         isSweeping = true;
-        long delayNs = access.config().deleteDelay().toNanos();
+        var config = access.config();
         long scheduledNs = nextSweepNs;
-        turns.sweeps()
-                .run(1, () -> {
-                    if (leadership.isOver()) return Steps.done();
-                    long endedIds = Math.min(leadership.ids().count(), Math.min(changeFirstId, compactionFirstId));
-                    return new OrphanSweep(context, leadership, endedIds).run();
-                })
+        withInventory(inventory -> OrphanSweep.run(context, leadership.id(), inventory))
                 .thenAccept(result -> {
                     isSweeping = false;
-                    boolean isComplete = result.equals(StoreResult.of(true)) && nextSweepNs == scheduledNs;
-                    nextSweepNs = access.nowNs()
-                            + Math.max(
-                                    access.config().tick().toNanos(),
-                                    isComplete ? DELAYS_PER_SWEEP * delayNs : delayNs / 2);
+                    wasHeld = access.holds().has(Hold.Reason.MISSING, leadership.id());
+                    if (result instanceof StoreResult.Failed<Boolean>(var failure) && failure.isOfObject())
+                        LOG.warn("partition {} cannot be swept: {}", name(), failure.message());
+                    boolean isComplete = result.equals(StoreResult.of(true)) && nextSweepNs == scheduledNs && !wasHeld;
+                    var pause = isComplete
+                            ? Retirements.searchInterval(config)
+                            : config.deleteDelay().dividedBy(2);
+                    nextSweepNs = access.nowNs() + Math.max(config.tick().toNanos(), pause.toNanos());
                 });
+    }
+
+    private <T> Promise<StoreResult<T>> withInventory(Function<Inventory, Promise<StoreResult<T>>> work) {
+        return turns.sweeps().run(1, () -> {
+            if (leadership.isOver()) return Promise.completed(ManifestChange.<T>interrupted());
+            long endedIds = Math.min(leadership.ids().count(), Math.min(changeFirstId, compactionFirstId));
+            return StoreResult.then(Inventory.take(access, leadership, endedIds), work);
+        });
+    }
+
+    /// Deletes the objects that this cluster has neither written nor adopted, and ends the holds of the partition.
+    Promise<StoreResult<StorageAnswer.Discarded>> discard(StorageQuery.Discard query) {
+        return withInventory(inventory -> {
+            if (inventory.lacksManifest())
+                return refuse(
+                        "its manifest is missing. Put it back; or adopt what the store has with `millrace topic restore NAME"
+                                + " --as NEW`, and delete the topic; or give up its uploaded records with `millrace topic delete-records`");
+            if (!inventory.isComplete() && !query.includesMissing())
+                return refuse(
+                        "objects are missing, and other objects may have their records. See `millrace storage verify`, or give"
+                                + " those records up with --missing");
+            var own = new StorageAnswer.Discarded(1, 0, 0, inventory.missing().size());
+            return StoreResult.then(Deletions.discard(access, inventory.foreign(), query.isDryRun()), deleted -> {
+                if (query.isDryRun()) return Promise.completed(StoreResult.of(own.plus(deleted)));
+                givenUp = inventory.missing();
+                nextSweepNs = access.nowNs();
+                return access.holds()
+                        .release(new Hold(Hold.Reason.UNKNOWN, leadership.id()), access)
+                        .map(result -> result.map(_ -> own.plus(deleted)));
+            });
+        });
+    }
+
+    private <T> Promise<StoreResult<T>> refuse(String reason) {
+        return Promise.completed(
+                StoreResult.failed(StoreFailure.Kind.REFUSED, "partition %s: %s".formatted(name(), reason)));
+    }
+
+    private Promise<StoreResult<Boolean>> giveUpMissing() {
+        return MissingRecords.giveUp(context, leadership, givenUp)
+                .map(result -> result.map(_ -> {
+                    givenUp = Set.of();
+                    nextSweepNs = access.nowNs();
+                    return true;
+                }));
     }
 
     Leadership leadership() {

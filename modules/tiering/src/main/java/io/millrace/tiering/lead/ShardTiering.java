@@ -1,8 +1,12 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
 import io.millrace.replica.ByteRateLimiter;
 import io.millrace.replica.Partition;
+import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.read.Downloads;
@@ -15,6 +19,7 @@ import io.millrace.tiering.write.ObjectWriter;
 import io.millrace.tiering.write.WriteContext;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -104,6 +109,18 @@ public final class ShardTiering {
     private PartitionLeader newLeader(Partition partition) {
         var ids = new ObjectIds(partition.state().leaderEpoch(), access.randomNumber());
         return new PartitionLeader(context, new Leadership(access.shard(), partition.id(), ids), turns);
+    }
+
+    /// Discards objects in the partitions of a topic that this loop leads. Runs on the loop.
+    public List<Promise<StoreResult<StorageAnswer.Discarded>>> discard(StorageQuery.Discard query) {
+        leaders.values().removeIf(leader -> leader.leadership().isOver());
+        return access.shard().partitions().stream()
+                .filter(partition -> partition.isLeader()
+                        && partition.tiers().mayBeTiered()
+                        && partition.topic().equals(query.topic()))
+                .map(partition -> leaders.computeIfAbsent(partition.id(), _ -> newLeader(partition))
+                        .discard(query))
+                .toList();
     }
 
     /// Runs on the loop. Uploads that are under way are abandoned.

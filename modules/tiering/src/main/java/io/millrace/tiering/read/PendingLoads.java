@@ -106,6 +106,7 @@ final class PendingLoads {
         load.failures++;
         load.retryNs = access.nowNs() + Math.min(access.backoffNs(load.failures), TimeUnit.SECONDS.toNanos(2));
         if (load.misses == LOST_AFTER_MISSES) {
+            if (failure.kind() == StoreFailure.Kind.NOT_FOUND) access.holds().reportMissing(partition.id(), access);
             LOG.error(
                     "partition {}: an object in the store is lost: {}. To find all lost objects, type:"
                             + " millrace storage verify",

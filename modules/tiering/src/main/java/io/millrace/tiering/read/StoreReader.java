@@ -3,6 +3,7 @@ package io.millrace.tiering.read;
 import io.millrace.log.EpochEnd;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.LoadOutcome;
@@ -158,6 +159,11 @@ public final class StoreReader implements RemoteReader {
                 .map(result -> result instanceof StoreResult.Success<Manifest>(var manifest)
                         ? manifest.endOfEpoch(epoch)
                         : Optional.empty()));
+    }
+
+    @Override
+    public boolean mayLackRecords(PartitionId partition) {
+        return access.holds().mayLackRecords(partition);
     }
 
     @Override

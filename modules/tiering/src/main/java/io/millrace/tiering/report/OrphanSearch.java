@@ -9,7 +9,10 @@ import io.millrace.store.Listing;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.read.Leftovers;
 import io.millrace.tiering.read.NamedObjects;
+import io.millrace.tiering.read.StoredObjects;
 import io.millrace.tiering.write.WriteContext;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -19,16 +22,19 @@ import org.jspecify.annotations.Nullable;
 final class OrphanSearch {
 
     private static final String IS_DELETED_LATER = "; the cluster will delete it";
+    private static final String IS_DISCARDABLE = "; it stays until `millrace storage discard`";
     private static final String IS_KEPT = "; the cluster leaves it, so delete it yourself if nobody needs it";
 
-    private final WriteContext context;
+    private final StoreAccess access;
+    private final Leftovers leftovers;
 
     /// The keys of a partition follow each other, so the objects of the last manifest are kept.
     private RemoteLog remote = RemoteLog.NONE;
     private @Nullable NamedObjects named;
 
     OrphanSearch(WriteContext context) {
-        this.context = context;
+        this.access = context.access();
+        this.leftovers = new Leftovers(access);
     }
 
     /// An object of the current leader epoch is no orphan: it is being uploaded, or its leader is about to delete
@@ -36,6 +42,14 @@ final class OrphanSearch {
     Promise<StoreResult<Boolean>> check(ClusterImage image, Listing.Entry entry, Consumer<StorageFinding> report) {
         Consumer<String> orphan = detail ->
                 report.accept(new StorageFinding(StorageFinding.Kind.ORPHANED, entry.key(), entry.sizeBytes(), detail));
+        return StoreResult.then(leftovers.contains(entry.key()), isLeftOver -> {
+            if (!isLeftOver) return explain(image, entry, orphan);
+            orphan.accept("the restore has not adopted it" + IS_DISCARDABLE);
+            return Steps.done();
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> explain(ClusterImage image, Listing.Entry entry, Consumer<String> orphan) {
         var partition = ObjectKeys.partitionOf(entry.key());
         var id = ObjectKeys.idOf(entry.key());
         if (partition.isEmpty() || id.isEmpty()) {
@@ -47,7 +61,7 @@ final class OrphanSearch {
             orphan.accept(
                     image.wasDeleted(partition.get().topicId())
                             ? "its topic was deleted" + IS_DELETED_LATER
-                            : "this cluster does not know its topic" + IS_KEPT);
+                            : "this cluster does not know its topic" + IS_DISCARDABLE);
             return Steps.done();
         }
         if (id.get().leaderEpoch() >= state.get().leaderEpoch()) return Steps.done();
@@ -56,23 +70,25 @@ final class OrphanSearch {
         return load(partition.get(), image.remoteLogs().of(partition.get()))
                 .map(result -> result.map(known -> {
                     if (known.isPresent() && !known.get().contains(id.get()))
-                        orphan.accept("%s does not need it any more%s".formatted(name, IS_DELETED_LATER));
+                        orphan.accept(
+                                access.holds().count() > 0
+                                        ? name + " does not name it; it is held, see `millrace storage status`"
+                                        : name + " does not need it any more" + IS_DELETED_LATER);
                     return true;
                 }));
     }
 
     /// Empty if the manifest is missing or corrupt, which the verification has reported already.
     private Promise<StoreResult<Optional<NamedObjects>>> load(PartitionId partition, RemoteLog current) {
-        if (current.objects() != null && current.equals(remote))
-            return Promise.completed(StoreResult.of(Optional.ofNullable(named)));
-        return NamedObjects.load(context.manifests(), partition, current).map(result -> {
-            boolean isDamaged = result instanceof StoreResult.Failed<NamedObjects>(var failure) && failure.isOfObject();
-            var loaded = isDamaged ? StoreResult.of(Optional.<NamedObjects>empty()) : result.map(Optional::of);
-            return loaded.map(objects -> {
-                remote = current;
-                named = objects.orElse(null);
-                return objects;
-            });
-        });
+        var summary = current.objects();
+        if (summary == null) return Promise.completed(StoreResult.of(Optional.of(NamedObjects.of(Optional.empty()))));
+        if (current.equals(remote)) return Promise.completed(StoreResult.of(Optional.ofNullable(named)));
+        return new StoredObjects(access.store(), access.loop(), partition)
+                .contents(summary.manifest())
+                .map(result -> result.map(contents -> {
+                    remote = current;
+                    named = contents.isEmpty() ? null : NamedObjects.of(contents);
+                    return Optional.ofNullable(named);
+                }));
     }
 }

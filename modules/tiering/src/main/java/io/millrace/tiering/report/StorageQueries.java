@@ -13,9 +13,11 @@ import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.tiering.access.MeteredStore;
+import io.millrace.tiering.backup.Backups;
 import io.millrace.tiering.lead.ShardTiering;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class StorageQueries {
 
     /// The store of a node.
-    public record Store(MeteredStore requests, PerShard<ShardTiering> loops) {}
+    public record Store(MeteredStore requests, PerShard<ShardTiering> loops, Backups backups) {}
 
     private final ShardContext context;
     private final Shards shards;
@@ -50,13 +52,28 @@ public final class StorageQueries {
             case StorageQuery.Status() -> status(shard);
             case StorageQuery.Verify verify ->
                 store == null || orphanSearches == null
-                        ? Promise.completed(new StorageAnswer.Failed(
-                                Errors.INVALID_CONFIG,
-                                "node %d has no object store: start it with --object-store"
-                                        .formatted(context.nodeId())))
+                        ? noStore()
                         : new VerificationStep(store.loops().of(shard).context(), orphanSearches.of(shard), verify)
                                 .run();
+            case StorageQuery.Discard discard -> onFirstLoop(shard, own -> new DiscardStep(shards, own, discard).run());
         };
+    }
+
+    private Promise<StorageAnswer> onFirstLoop(Shard caller, Function<Store, Promise<StorageAnswer>> work) {
+        var own = store;
+        return own == null
+                ? noStore()
+                : shards.call(
+                        shards.all().getFirst(),
+                        caller,
+                        _ -> work.apply(own),
+                        () -> new StorageAnswer.Failed(Errors.BROKER_NOT_AVAILABLE, "the node is stopping"));
+    }
+
+    private Promise<StorageAnswer> noStore() {
+        return Promise.completed(new StorageAnswer.Failed(
+                Errors.INVALID_CONFIG,
+                "node %d has no object store: start it with --object-store".formatted(context.nodeId())));
     }
 
     private Promise<StorageAnswer> status(Shard caller) {
@@ -92,7 +109,7 @@ public final class StorageQueries {
                 context.nodeId(),
                 access.store().location(),
                 access.config().isReadOnly(),
-                problem,
+                problem.isEmpty() ? access.holds().problem(access) : problem,
                 backupWallMs,
                 usage,
                 partitions);

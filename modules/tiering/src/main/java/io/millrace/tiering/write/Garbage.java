@@ -35,6 +35,11 @@ public final class Garbage {
         if (!isFull()) dueMs.putIfAbsent(key, access.deletionDueMs());
     }
 
+    /// Like [#add], for an object that backups may name. With a history, a sweep adds it when its [Retirements] allow.
+    public void retire(String key) {
+        if (access.config().history().isZero()) add(key);
+    }
+
     public boolean isFull() {
         return dueMs.size() >= MAX_KEYS;
     }

@@ -184,9 +184,10 @@ public final class ManifestChange {
     private void onCommitted(@Nullable ManifestSummary replaced) {
         if (replaced != null) {
             context.manifests().forget(replaced.manifest());
-            context.garbage().add(ObjectKeys.of(partition, replaced.manifest().id(), ObjectKeys.Kind.MANIFEST));
+            context.garbage()
+                    .retire(ObjectKeys.of(partition, replaced.manifest().id(), ObjectKeys.Kind.MANIFEST));
         }
-        dropped.forEach(context.garbage()::add);
+        dropped.forEach(context.garbage()::retire);
     }
 
     /// The change has ended, with or without a commit.

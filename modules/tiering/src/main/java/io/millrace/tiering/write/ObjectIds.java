@@ -27,6 +27,11 @@ public final class ObjectIds {
         return count;
     }
 
+    /// Whether this leader has handed an id out.
+    public boolean contains(ObjectId id) {
+        return id.leaderEpoch() == leaderEpoch && Long.compareUnsigned(id.nonce() - firstNonce, count) < 0;
+    }
+
     /// Whether an id is of an earlier epoch, or among the first `count` of this leader.
     public boolean isBefore(ObjectId id, long count) {
         long index = id.nonce() - firstNonce;

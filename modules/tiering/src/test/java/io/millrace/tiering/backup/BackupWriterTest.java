@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
 import java.util.Arrays;
@@ -25,22 +26,29 @@ class BackupWriterTest {
     private static final TieringConfig CONFIG = new TieringConfig(
             Duration.ofSeconds(1),
             Duration.ofSeconds(9),
+            Duration.ZERO,
             false,
             new TieringConfig.Limits(1, 1, 1),
             TieringConfig.Sizes.DEFAULT);
 
+    private final Holds holds = new Holds();
     private final MemoryStore store = new MemoryStore();
     private final BackedUpCluster cluster = new BackedUpCluster("ours");
     private final BackupWriter writer = writerOf(cluster);
     private boolean isOwner = true;
     private long nowMs;
 
+    BackupWriterTest() {
+        holds.onCompared(null);
+        holds.onListed(holds.all(), List.of());
+    }
+
     private BackupWriter writerOf(BackedUpCluster of) {
         return new BackupWriter(
                 store.backups(),
                 of,
                 new SchemaLog(of, FileThread.CALLER),
-                new BackupWriter.Permissions(() -> isOwner, () -> isOwner),
+                new BackupWriter.Permissions(() -> isOwner, () -> isOwner, holds),
                 CONFIG,
                 1);
     }
@@ -126,7 +134,7 @@ class BackupWriterTest {
         backUp(writer);
         var first = store.objects.firstEntry();
         for (int i = 0; i < 10; i++) backUp(writer);
-        assertEquals(BackupWriter.GENERATIONS, store.objects.size());
+        assertEquals(BackupRetention.GENERATIONS, store.objects.size());
 
         store.objects.put(first.getKey(), first.getValue());
         assertEquals(1_000 + nowMs, newest().wallMs());
@@ -156,12 +164,13 @@ class BackupWriterTest {
     }
 
     @Test
-    void aClockThatHasGoneBackIsAdvancedPastTheNewestBackup() {
+    void aClockThatHasGoneBackStaysBeforeTheNewestBackup() {
         nowMs = 100;
         backUp(writer);
         nowMs = 50;
 
-        assertEquals(StoreResult.of(new StoreClock(102, 0, 0)), backUp(writerOf(cluster)));
+        assertEquals(StoreResult.of(StoreClock.NONE), backUp(writerOf(cluster)));
+        assertFalse(holds.isCurrent());
         assertEquals(1, store.objects.size());
     }
 
@@ -176,7 +185,7 @@ class BackupWriterTest {
     }
 
     @Test
-    void theBackupsOfThePredecessorCountOnlyUntilThereIsANewOneAndGoLater() {
+    void theBackupsOfThePredecessorCountOnlyUntilThereIsANewOneButStay() {
         var lost = new BackedUpCluster("lost");
         lost.offsets.put("billing", 5L);
         lost.setClock(500);
@@ -191,7 +200,7 @@ class BackupWriterTest {
 
         nowMs = 10_501;
         backUp(writer);
-        assertTrue(store.objects.keySet().stream().allMatch(key -> key.startsWith("backups/ours/")));
+        assertTrue(store.objects.keySet().stream().anyMatch(key -> key.startsWith("backups/lost/")));
     }
 
     @Test

@@ -76,6 +76,7 @@ record TieringSpec(
         return new TieringConfig(
                 Duration.ofMillis(random.nextInt(1_500, 4_000)),
                 Duration.ofMillis(random.nextInt(20, 120)),
+                Duration.ZERO,
                 false,
                 limits,
                 sizes);

@@ -72,6 +72,7 @@ final class TieredCluster {
         var config = new TieringConfig(
                 Duration.ofSeconds(2),
                 Duration.ofMillis(100),
+                Duration.ZERO,
                 false,
                 limits,
                 new TieringConfig.Sizes(2 * CHUNK_BYTES, CHUNK_BYTES, 3));

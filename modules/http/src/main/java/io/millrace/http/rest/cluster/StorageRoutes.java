@@ -1,5 +1,6 @@
 package io.millrace.http.rest.cluster;
 
+import io.millrace.client.storage.Discard;
 import io.millrace.client.storage.StorageRequests;
 import io.millrace.client.storage.StorageStatus;
 import io.millrace.http.rest.route.Problem;
@@ -81,6 +82,32 @@ public final class StorageRoutes {
                     .field("upload_lag_ms", partition.uploadLagMs())
                     .endObject();
         out.endArray().endObject();
+    }
+
+    /// `POST storage/discard`
+    public static RestResponse discard(RestRequest request) throws Problem, IOException, InterruptedException {
+        var query = RequestJson.parse(request.body().array(), "for example {\"dry_run\": true}", json -> {
+            boolean isDryRun = false;
+            boolean includesMissing = false;
+            for (var field = json.nextField(); field != null; field = json.nextField()) {
+                switch (field) {
+                    case "dry_run" -> isDryRun = json.flag();
+                    case "missing" -> includesMissing = json.flag();
+                    default -> throw json.unknownField();
+                }
+            }
+            return new StorageQuery.Discard("", isDryRun, includesMissing);
+        });
+        var discard = Discard.plan(request.kafka(), query.includesMissing(), _ -> {});
+        var total = query.isDryRun() ? discard.planned() : discard.run(_ -> {});
+        return RestResponse.json(
+                200,
+                out -> out.startObject()
+                        .field("dry_run", query.isDryRun())
+                        .field("objects", total.objects())
+                        .field("bytes", total.bytes())
+                        .field("missing", total.missing())
+                        .endObject());
     }
 
     /// `POST storage/verify`: one step.

@@ -1,0 +1,80 @@
+package io.millrace.cli.storage;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ByteSizeFormat;
+import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.NodeConnections;
+import io.millrace.client.storage.Discard;
+import io.millrace.json.Json;
+import io.millrace.model.storage.StorageAnswer.Discarded;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `millrace storage discard`: deletes what the object store has besides the history of this cluster.
+@Command(
+        name = "discard",
+        description = "Delete the objects and backups that this cluster has not adopted.",
+        footer = {
+            "",
+            "These are what a restore has left over, and what is newer than the cluster knows.",
+            "Asks for confirmation; scripts use --yes.",
+            "JSON: {\"dryRun\",\"objects\",\"bytes\",\"missing\"}"
+        })
+final class StorageDiscard extends AdminCommand {
+
+    private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Option(names = "--missing", description = "Also give up the records of missing objects; consumers skip them.")
+    private boolean includesMissing;
+
+    @Option(names = "--dry-run", description = "Only say how much would be deleted.")
+    private boolean dryRun;
+
+    private long reportedNs = System.nanoTime();
+
+    @Override
+    public int execute(Admin admin) throws Exception {
+        try (var nodes = NodeConnections.of(admin)) {
+            var discard = Discard.plan(nodes, includesMissing, sum -> report("found", sum));
+            if (!dryRun)
+                confirmation.require(
+                        context(),
+                        "Discard %s? Their records are lost permanently.".formatted(describe(discard.planned())));
+            var total = dryRun ? discard.planned() : discard.run(sum -> report("discarded", sum));
+            if (json)
+                print(Json.object(
+                        "dryRun",
+                        dryRun,
+                        "objects",
+                        total.objects(),
+                        "bytes",
+                        total.bytes(),
+                        "missing",
+                        total.missing()));
+            else out().println((dryRun ? "would discard " : "discarded ") + describe(total));
+        }
+        return ExitCode.OK;
+    }
+
+    private void report(String verb, Discarded sum) {
+        if (System.nanoTime() - reportedNs < PROGRESS_INTERVAL_NS) return;
+        reportedNs = System.nanoTime();
+        note("%s %s in %s so far".formatted(verb, describe(sum), CountFormat.format(sum.partitions(), "partition")));
+    }
+
+    private static String describe(Discarded sum) {
+        return "%s with %s%s"
+                .formatted(
+                        CountFormat.format(sum.objects(), "object"),
+                        ByteSizeFormat.format(sum.bytes()),
+                        sum.missing() == 0 ? "" : ", and " + CountFormat.format(sum.missing(), "missing object"));
+    }
+}

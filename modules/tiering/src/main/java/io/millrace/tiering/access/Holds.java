@@ -1,0 +1,151 @@
+package io.millrace.tiering.access;
+
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.store.Listing;
+import io.millrace.store.ObjectBody;
+import io.millrace.store.StoreResult;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What a node knows of differences between the metadata and the store. Thread-safe.
+///
+/// Invariant: nothing is deleted before the node has looked for such differences, or while there are any.
+public final class Holds {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Holds.class);
+
+    private final AtomicReference<List<Hold>> ofPartitions = new AtomicReference<>(List.of());
+
+    // written by the first loop
+    private volatile boolean isListed;
+    private volatile boolean isCompared;
+    private volatile @Nullable Instant newerBackup;
+
+    /// Whether the metadata has all that the newest backup has. Until then the node uploads nothing, takes no
+    /// backup, and does not advance the clock of the store. So a newer backup remains newer.
+    public boolean isCurrent() {
+        return isCompared && newerBackup == null;
+    }
+
+    /// @param newer when a backup was taken that is newer than the metadata; null if there is none
+    public void onCompared(@Nullable Instant newer) {
+        newerBackup = newer;
+        isCompared = true;
+    }
+
+    /// A backup has appeared that this node's image does not explain.
+    public void compareAgain() {
+        isCompared = false;
+    }
+
+    public boolean allowsDeletion() {
+        return isCurrent() && isListed && all().isEmpty();
+    }
+
+    public List<Hold> all() {
+        return Objects.requireNonNull(ofPartitions.get());
+    }
+
+    public boolean has(Hold.Reason reason, PartitionId partition) {
+        return all().contains(new Hold(reason, partition));
+    }
+
+    /// Whether the store may lack records of a partition that count as uploaded.
+    public boolean mayLackRecords(PartitionId partition) {
+        return newerBackup != null || has(Hold.Reason.MISSING, partition);
+    }
+
+    public int count() {
+        return all().size() + (newerBackup == null ? 0 : 1);
+    }
+
+    /// Reads the holds that any node has placed. Runs on the first loop.
+    public Promise<StoreResult<Boolean>> refresh(StoreAccess access) {
+        var clusterId = access.image().clusterId();
+        var before = all();
+        return Steps.listAll(after -> access.store().list(Hold.prefix(clusterId), after, access.loop()))
+                .flatMap(result -> {
+                    if (result instanceof StoreResult.Success<List<Listing.Entry>>(var entries))
+                        onListed(
+                                before,
+                                entries.stream()
+                                        .flatMap(entry -> Hold.parse(entry.key(), clusterId).stream())
+                                        .toList());
+                    else isListed = false;
+                    var obsolete = all().stream()
+                            .filter(hold -> hold.reason() == Hold.Reason.MISSING
+                                    && access.image()
+                                            .wasDeleted(hold.partition().topicId()))
+                            .toList();
+                    return StoreResult.then(
+                            Promise.completed(result),
+                            _ -> Steps.forEach(obsolete, this::isCurrent, hold -> release(hold, access)));
+                });
+    }
+
+    /// A listing does not count if this node has placed or released a hold meanwhile.
+    ///
+    /// @param before what [#all] returned when the listing began
+    public void onListed(List<Hold> before, List<Hold> listed) {
+        isListed = ofPartitions.compareAndSet(before, listed);
+    }
+
+    /// Does nothing on a node that may not write: it could stop the deletions of the cluster that owns the store.
+    public Promise<StoreResult<Boolean>> place(Hold hold, StoreAccess access) {
+        if (!isCurrent() || !access.check().mayWrite() || all().contains(hold)) return Steps.done();
+        ofPartitions.updateAndGet(
+                holds -> Stream.concat(holds.stream(), Stream.of(hold)).toList());
+        var text = hold.describe(access.image());
+        LOG.error("nothing is deleted in the object store any more, because {}", text);
+        return access.store()
+                .put(
+                        hold.key(access.image().clusterId()),
+                        ObjectBody.of((text + "\n").getBytes(StandardCharsets.UTF_8)),
+                        access.loop());
+    }
+
+    /// Places a hold after a read has not found an object. The leader of the partition then checks all its objects.
+    public void reportMissing(PartitionId partition, StoreAccess access) {
+        place(new Hold(Hold.Reason.MISSING, partition), access).thenAccept(result -> {
+            if (result instanceof StoreResult.Failed<Boolean>(var failure))
+                LOG.warn("other nodes cannot be told to stop deleting: {}", failure.message());
+        });
+    }
+
+    public Promise<StoreResult<Boolean>> release(Hold hold, StoreAccess access) {
+        if (!all().contains(hold)) return Steps.done();
+        return access.store()
+                .delete(hold.key(access.image().clusterId()), access.loop())
+                .map(result -> result.map(_ -> {
+                    ofPartitions.updateAndGet(holds ->
+                            holds.stream().filter(other -> !other.equals(hold)).toList());
+                    return true;
+                }));
+    }
+
+    /// What is wrong and what to do; empty if nothing is held.
+    public String problem(StoreAccess access) {
+        var newer = newerBackup;
+        if (newer != null)
+            return ("its backup of %s is newer than this cluster, whose disks may be from a snapshot. Nothing is uploaded,"
+                            + " backed up or deleted. To adopt that backup, start with an empty data directory and"
+                            + " `--restore-from %s`. To keep this cluster, adopt topics with `millrace topic restore NAME --as NEW`,"
+                            + " and then type `millrace storage discard`")
+                    .formatted(
+                            newer.truncatedTo(ChronoUnit.SECONDS),
+                            access.store().location());
+        var holds = all();
+        if (holds.isEmpty()) return "";
+        return "nothing is deleted there, because " + holds.getFirst().describe(access.image())
+                + (holds.size() > 1 ? ". Further holds: " + (holds.size() - 1) : "");
+    }
+}

@@ -1,0 +1,101 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.Promise;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Holds;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.TieringConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which backups of this cluster stay: the newest five, evenly spaced points within
+/// [TieringConfig#history], and the last backup before each deletion of a topic. Belongs to one event loop.
+final class BackupRetention {
+
+    static final int GENERATIONS = 5;
+
+    /// The history has so many points, and so has its last day.
+    private static final int POINTS = 288;
+
+    private static final long DAY_MS = Duration.ofDays(1).toMillis();
+
+    private final StoredBackups stored;
+    private final Holds holds;
+    private final TieringConfig config;
+
+    /// The last backup that this node has written, with its topics.
+    private @Nullable BackupKey lastKey;
+
+    private List<Uuid> lastTopics = List.of();
+
+    /// See [StoredBackups#pins].
+    private Set<Long> pins = Set.of();
+
+    /// The time of the first backup during a hold. Later backups still replace each other.
+    private long heldSinceMs = Long.MAX_VALUE;
+
+    BackupRetention(StoredBackups stored, Holds holds, TieringConfig config) {
+        this.stored = stored;
+        this.holds = holds;
+        this.config = config;
+    }
+
+    /// Called after each backup.
+    ///
+    /// @param image of that backup
+    /// @return the backups to delete
+    Promise<StoreResult<List<BackupKey>>> obsolete(List<BackupKey> existing, BackupKey written, ClusterImage image) {
+        var older = existing.stream()
+                .filter(key -> key.clusterId().equals(written.clusterId()) && key.compareTo(written) < 0)
+                .sorted()
+                .toList();
+        heldSinceMs = holds.allowsDeletion() ? Long.MAX_VALUE : Math.min(heldSinceMs, written.clockMs());
+        return updatePins(older, image)
+                .map(result -> result.map(_ -> {
+                    lastKey = written;
+                    lastTopics = image.topics().stream().map(Topic::id).toList();
+                    return IntStream.range(0, older.size() - GENERATIONS + 1)
+                            .filter(index -> !isKept(older, index, written.clockMs()))
+                            .mapToObj(older::get)
+                            .toList();
+                }));
+    }
+
+    /// A backup of another process may be the last backup of some topic too.
+    private Promise<StoreResult<Boolean>> updatePins(List<BackupKey> older, ClusterImage image) {
+        if (older.isEmpty()
+                || (older.getLast().equals(lastKey)
+                        && lastTopics.stream().allMatch(id -> image.topic(id).isPresent()))) return Steps.done();
+        var note = stored.pins(image.clusterId());
+        return StoreResult.then(Steps.find(note::read), read -> {
+            var wanted = older.stream().map(BackupKey::wallMs).collect(Collectors.toCollection(TreeSet::new));
+            // if the note is corrupt, any backup may have been in it
+            read.ifPresent(
+                    times -> wanted.retainAll(LongStream.of(times).boxed().collect(Collectors.toSet())));
+            wanted.add(older.getLast().wallMs());
+            if (lastKey != null) wanted.add(lastKey.wallMs());
+            pins = wanted;
+            return note.write(wanted.stream().mapToLong(Long::longValue).toArray());
+        });
+    }
+
+    private boolean isKept(List<BackupKey> backups, int index, long nowMs) {
+        var key = backups.get(index);
+        long ageMs = nowMs - key.clockMs();
+        long historyMs = config.history().toMillis();
+        if (!holds.allowsDeletion() && key.clockMs() <= heldSinceMs) return true;
+        if (pins.contains(key.wallMs()))
+            return ageMs < historyMs + config.deleteDelay().toMillis();
+        long stepMs = Math.max(1, (ageMs < DAY_MS ? Math.min(DAY_MS, historyMs) : historyMs) / POINTS);
+        return ageMs < historyMs && (index == 0 || backups.get(index - 1).clockMs() / stepMs < key.clockMs() / stepMs);
+    }
+}

@@ -1,0 +1,119 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Finds backups of this cluster that have more than its metadata: its disks are from a snapshot, or a clone of it
+/// runs. Every node looks for them before it first writes; see [Holds#isCurrent]. Belongs to the first event loop.
+public final class NewerBackups {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NewerBackups.class);
+
+    /// A clone that takes no backup for so many ticks counts as stopped.
+    private static final int SILENT_TICKS = 3;
+
+    private final StoreAccess access;
+    private final StoredBackups stored;
+
+    /// The newest first.
+    private List<BackupKey> found = List.of();
+
+    private long foundNs;
+
+    NewerBackups(StoreAccess access, StoredBackups stored) {
+        this.access = access;
+        this.stored = stored;
+    }
+
+    /// Compares the backups with the metadata, and tells the [Holds].
+    public Promise<StoreResult<List<BackupKey>>> find() {
+        if (access.image().remoteLogs().isRecovering())
+            return Promise.completed(StoreResult.failed(
+                    StoreFailure.Kind.UNAVAILABLE, "the recovered cluster has not read its newest backup yet"));
+        return StoreResult.then(stored.listOf(access.image().clusterId()), this::newerOf)
+                .map(result -> result.map(this::report));
+    }
+
+    private Promise<StoreResult<List<BackupKey>>> newerOf(List<BackupKey> keys) {
+        var newer = new ArrayList<BackupKey>();
+        if (keys.stream().allMatch(this::isKnown)) return Promise.completed(StoreResult.of(newer));
+        // this node may only be behind the controller
+        return StoreResult.then(
+                        access.latestImage(),
+                        _ -> Steps.forEach(
+                                keys.stream().sorted(Comparator.reverseOrder()).toList(),
+                                key -> isNewer(key).map(result -> result.map(isNewer -> isNewer && newer.add(key)))))
+                .map(result -> result.map(_ -> newer));
+    }
+
+    private boolean isKnown(BackupKey key) {
+        var clock = access.image().remoteLogs().clock();
+        return !found.contains(key)
+                && (key.clockMs() < clock.nowMs()
+                        || (key.clockMs() == clock.backupMs() && key.wallMs() == clock.backupWallMs()));
+    }
+
+    /// Within one tick of the clock only the contents tell, because indexes are used again after a snapshot.
+    private Promise<StoreResult<Boolean>> isNewer(BackupKey key) {
+        if (isKnown(key)) return Promise.completed(StoreResult.of(false));
+        if (found.contains(key) || key.hasNewerImageThan(BackupKey.of(access.image(), 0, 0))) return Steps.done();
+        return stored.readNewest(List.of(key))
+                .map(result -> result.map(search -> {
+                    var backup = search.backup();
+                    return backup == null ? search.needsNewerRelease() : hasMore(backup.image(), access.image());
+                }));
+    }
+
+    private static boolean hasMore(ClusterImage backup, ClusterImage image) {
+        return backup.topics().stream()
+                .filter(topic -> !image.wasDeleted(topic.id()))
+                .anyMatch(topic -> image.topic(topic.id()).isEmpty()
+                        || backup.remoteLogs().ofTopic(topic.id()).entrySet().stream()
+                                .anyMatch(entry -> {
+                                    var own = image.remoteLogs().of(new PartitionId(topic.id(), entry.getKey()));
+                                    return entry.getValue().version() >= own.version()
+                                            && !Objects.equals(entry.getValue().objects(), own.objects());
+                                }));
+    }
+
+    private List<BackupKey> report(List<BackupKey> newer) {
+        access.holds()
+                .onCompared(
+                        newer.isEmpty()
+                                ? null
+                                : Instant.ofEpochMilli(newer.getFirst().wallMs()));
+        if (found.isEmpty() && !newer.isEmpty())
+            LOG.error("the object store cannot be used: {}", access.holds().problem(access));
+        if (!found.containsAll(newer)) foundNs = access.nowNs();
+        found = List.copyOf(newer);
+        return found;
+    }
+
+    /// Like [#find], but watches the newer backups for a while, and fails if a running cluster adds to them.
+    public Promise<StoreResult<List<BackupKey>>> findAbandoned() {
+        return StoreResult.then(find(), first -> {
+            long waitNs = first.isEmpty()
+                    ? 0
+                    : foundNs + SILENT_TICKS * access.config().tick().toNanos() - access.nowNs();
+            return access.after(waitNs)
+                    .flatMap(_ -> find())
+                    .map(result -> result.flatMap(second -> first.containsAll(second)
+                            ? StoreResult.of(second)
+                            : StoreResult.failed(
+                                    StoreFailure.Kind.REFUSED,
+                                    "a clone of this cluster is running, and takes backups. Stop one of the two")));
+        });
+    }
+}

@@ -1,0 +1,171 @@
+package io.millrace.tiering.lead;
+
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.Promise;
+import io.millrace.replica.Partition;
+import io.millrace.store.Listing;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.read.Adoption;
+import io.millrace.tiering.read.NamedObjects;
+import io.millrace.tiering.read.StoredObjects;
+import io.millrace.tiering.write.Leadership;
+import io.millrace.tiering.write.ManifestChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Compares the objects of a partition with what its leader knows. Changes nothing. The listing only says what to
+/// look at; it proves nothing.
+final class Inventory {
+
+    private final StoreAccess access;
+    private final Leadership leadership;
+    private final StoredObjects stored;
+    private final RemoteLog remote;
+    private final long endedIds;
+
+    private final List<Listing.Entry> retired = new ArrayList<>();
+    private final List<Listing.Entry> foreign = new ArrayList<>();
+    private Optional<StoredObjects.Contents> named = Optional.empty();
+    private Set<ObjectId> missing = Set.of();
+    private boolean hasUnknownRecords;
+
+    private Inventory(StoreAccess access, Leadership leadership, long endedIds) {
+        this.access = access;
+        this.leadership = leadership;
+        this.stored = new StoredObjects(access.store(), access.loop(), leadership.id());
+        this.remote = leadership.remote();
+        this.endedIds = endedIds;
+    }
+
+    /// @param endedIds how many of the leader's ids belong to changes that have ended
+    static Promise<StoreResult<Inventory>> take(StoreAccess access, Leadership leadership, long endedIds) {
+        var inventory = new Inventory(access, leadership, endedIds);
+        long replaceableMs = access.deletionDueMs();
+        var listed = StoreResult.then(inventory.loadNamed(), _ -> inventory.stored.list());
+        return StoreResult.then(StoreResult.then(listed, inventory::compare), _ -> inventory.confirm(replaceableMs));
+    }
+
+    private Promise<StoreResult<Boolean>> loadNamed() {
+        var summary = remote.objects();
+        if (summary == null) return Steps.done();
+        return stored.contents(summary.manifest())
+                .map(result -> result.map(contents -> {
+                    named = contents;
+                    return true;
+                }));
+    }
+
+    private Promise<StoreResult<Boolean>> compare(Map<String, Long> listed) {
+        if (lacksManifest()) return Steps.done();
+        var needed = Manifest.objectsFrom(
+                named.map(StoredObjects.Contents::objects).orElse(List.of()), remote.startOffset());
+        var ids = NamedObjects.of(named);
+        var unnamed = listed.entrySet().stream()
+                .map(entry -> new Listing.Entry(entry.getKey(), entry.getValue()))
+                .filter(entry -> !ids.contains(idOf(entry)))
+                .toList();
+        return StoreResult.then(stored.missing(needed, listed), absent -> {
+            missing = absent;
+            boolean areAllOwn =
+                    unnamed.stream().allMatch(entry -> leadership.ids().contains(idOf(entry)));
+            return StoreResult.then(
+                    areAllOwn
+                            ? Promise.completed(StoreResult.of(Adoption.NONE))
+                            : Adoption.read(stored, access.image().clusterId()),
+                    adoption -> Steps.forEach(unnamed, entry -> classify(entry, adoption)));
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> classify(Listing.Entry entry, Adoption adoption) {
+        var id = idOf(entry);
+        boolean isOwn = leadership.ids().contains(id);
+        boolean isLeftOver = adoption.excludes(id);
+        var isUnknown = isOwn || isLeftOver || !ObjectKeys.Kind.MANIFEST.matches(entry.key())
+                ? Promise.completed(StoreResult.of(false))
+                : isOfOtherHistory(id);
+        return isUnknown.map(result -> result.map(unknown -> {
+            hasUnknownRecords |= unknown;
+            if (!unknown && !isLeftOver && leadership.ids().isBefore(id, endedIds)) retired.add(entry);
+            else if (!isOwn) foreign.add(entry);
+            return true;
+        }));
+    }
+
+    /// A manifest that cannot be decoded is what a failed upload has left.
+    private Promise<StoreResult<Boolean>> isOfOtherHistory(ObjectId manifest) {
+        // an epoch has one leader, unless metadata was lost
+        if (manifest.leaderEpoch() == leadership.ids().leaderEpoch()) return Steps.done();
+        return Steps.find(() -> StoreResult.then(stored.refOf(manifest), stored::manifest))
+                .map(result -> result.flatMap(found -> leadership
+                        .partition()
+                        .map(partition -> StoreResult.of(found.isPresent() && !hasRecordsOf(found.get(), partition)))
+                        .orElseGet(ManifestChange::interrupted)));
+    }
+
+    /// Whether the log has or had the records of a manifest. Logs that agree in the epoch of an offset agree before it.
+    private boolean hasRecordsOf(Manifest other, Partition partition) {
+        long last = other.lastObject().offsets().end() - 1;
+        if (last >= partition.logEndOffset()) return false;
+        int epoch = named.isPresent() && last < remote.endOffset()
+                ? named.get().manifest().epochOf(last)
+                : partition.tiers().epochOf(last);
+        return last < partition.logStartOffset()
+                || epoch < 0
+                || other.epochOf(last) < 0
+                || epoch == other.epochOf(last);
+    }
+
+    /// A later leader writes objects that look foreign, and any leader deletes the objects that it has replaced.
+    ///
+    /// @param replaceableMs before a backup of this time, no object of [#remote] was deleted
+    private Promise<StoreResult<Inventory>> confirm(long replaceableMs) {
+        if (isComplete() && foreign.isEmpty()) return Promise.completed(StoreResult.of(this));
+        return access.latestImage()
+                .map(result -> result.flatMap(image -> {
+                    boolean mayBeReplaced = !leadership.remote().equals(remote)
+                            && image.remoteLogs().clock().backupMs() >= replaceableMs;
+                    return leadership.isOver() || (mayBeReplaced && !isComplete())
+                            ? ManifestChange.interrupted()
+                            : StoreResult.of(this);
+                }));
+    }
+
+    static ObjectId idOf(Listing.Entry entry) {
+        return ObjectKeys.idOf(entry.key()).orElseThrow();
+    }
+
+    /// Then nothing is known about the other objects.
+    boolean lacksManifest() {
+        return remote.objects() != null && named.isEmpty();
+    }
+
+    boolean isComplete() {
+        return !lacksManifest() && missing.isEmpty();
+    }
+
+    Set<ObjectId> missing() {
+        return missing;
+    }
+
+    boolean hasUnknownRecords() {
+        return hasUnknownRecords;
+    }
+
+    /// What this cluster has replaced, or failed to commit. Holds only if it has no unknown records.
+    List<Listing.Entry> retired() {
+        return retired;
+    }
+
+    /// What a restore has not adopted, or another history of this cluster has written.
+    List<Listing.Entry> foreign() {
+        return foreign;
+    }
+}

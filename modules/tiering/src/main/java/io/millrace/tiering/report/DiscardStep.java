@@ -1,0 +1,152 @@
+package io.millrace.tiering.report;
+
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.Promise;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageAnswer.Discarded;
+import io.millrace.model.storage.StorageQuery;
+import io.millrace.replica.Shards;
+import io.millrace.store.Listing;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.backup.BackupKey;
+import io.millrace.tiering.read.Leftovers;
+import io.millrace.tiering.write.Deletions;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+
+/// One step of `millrace storage discard`; see [StorageQuery.Discard]. Runs on the first event loop.
+final class DiscardStep {
+
+    private final Shards shards;
+    private final StorageQueries.Store store;
+    private final StoreAccess access;
+    private final StorageQuery.Discard query;
+    private final Leftovers leftovers;
+    private Discarded total = Discarded.NONE;
+
+    DiscardStep(Shards shards, StorageQueries.Store store, StorageQuery.Discard query) {
+        this.shards = shards;
+        this.store = store;
+        this.access = store.loops().all().getFirst().context().access();
+        this.query = query;
+        this.leftovers = new Leftovers(access);
+    }
+
+    Promise<StorageAnswer> run() {
+        var checked = access.check().mayDelete()
+                ? Steps.done()
+                : refuse("this node cannot delete objects; see `millrace storage status`");
+        return StoreResult.then(checked, _ -> query.topic().isEmpty() ? discardOutsidePartitions() : discardInTopic())
+                .map(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
+                        ? new StorageAnswer.Failed(
+                                failure.kind() == StoreFailure.Kind.REFUSED
+                                        ? Errors.POLICY_VIOLATION
+                                        : Errors.KAFKA_STORAGE_ERROR,
+                                failure.message())
+                        : total);
+    }
+
+    private Promise<StoreResult<Boolean>> discardInTopic() {
+        var compared = query.isDryRun() || access.holds().isCurrent()
+                ? Steps.done()
+                : StoreResult.then(
+                        store.backups().newer().find(),
+                        newer -> newer.isEmpty() ? Steps.done() : refuse("the newer backups must be discarded first"));
+        return StoreResult.then(
+                compared,
+                _ -> Steps.forEach(
+                        shards.all(),
+                        shard -> shards.call(
+                                        shard,
+                                        access.shard(),
+                                        _ -> Promise.allOf(
+                                                store.loops().of(shard).discard(query)),
+                                        List::<StoreResult<Discarded>>of)
+                                .flatMap(results ->
+                                        Steps.forEach(results, result -> Promise.completed(count(result))))));
+    }
+
+    /// Backups go first, so that none names a deleted object.
+    private Promise<StoreResult<Boolean>> discardOutsidePartitions() {
+        if (access.image().topics().stream()
+                .anyMatch(topic -> !topic.partitions().stream().allMatch(PartitionState::hasLeader)))
+            return refuse("a partition has no leader, so its objects cannot be checked");
+        var newer = store.backups().newer();
+        var backups = StoreResult.then(query.isDryRun() ? newer.find() : newer.findAbandoned(), this::discardBackups);
+        var notes = StoreResult.then(
+                backups, _ -> Steps.forEach(List.of(ObjectKeys.NOTES, ObjectKeys.HOLDS), this::discardOfOtherClusters));
+        var objects = StoreResult.then(
+                notes,
+                _ -> Steps.forEachPage(
+                        after -> access.store().list(ObjectKeys.TOPICS, after, access.loop()),
+                        this::discardOfOtherPartitions));
+        var obsolete = access.holds().all().stream()
+                .filter(hold -> !query.isDryRun()
+                        && access.image().partition(hold.partition()).isEmpty())
+                .toList();
+        return StoreResult.then(
+                objects, _ -> Steps.forEach(obsolete, hold -> access.holds().release(hold, access)));
+    }
+
+    private Promise<StoreResult<Boolean>> discardBackups(List<BackupKey> newer) {
+        var clusterId = access.image().clusterId();
+        return StoreResult.then(
+                Steps.listAll(after -> access.store().list(ObjectKeys.BACKUPS, after, access.loop())), entries -> {
+                    var unwanted = entries.stream()
+                            .filter(entry -> BackupKey.parse(entry.key())
+                                    .filter(key -> !key.clusterId().equals(clusterId) || newer.contains(key))
+                                    .isPresent())
+                            .toList();
+                    boolean hasOwn = entries.stream()
+                            .anyMatch(entry -> entry.key().startsWith(ObjectKeys.BACKUPS + clusterId + "/"));
+                    return hasOwn || unwanted.isEmpty()
+                            ? discard(unwanted)
+                            : refuse("this cluster has no backup of its own yet; type `millrace storage flush` first");
+                });
+    }
+
+    private Promise<StoreResult<Boolean>> discardOfOtherClusters(String prefix) {
+        var own = prefix + access.image().clusterId() + "/";
+        return Steps.forEachPage(
+                after -> access.store().list(prefix, after, access.loop()),
+                page -> discard(page.entries().stream()
+                        .filter(entry -> !entry.key().startsWith(own) && ObjectKeys.isNoteOrHold(entry.key()))
+                        .toList()));
+    }
+
+    /// The image must be newer than the listing: a topic may just have been created. What this cluster has written
+    /// to a deleted topic stays for as long as its backups name it.
+    private Promise<StoreResult<Boolean>> discardOfOtherPartitions(Listing page) {
+        return StoreResult.then(access.latestImage(), image -> {
+            var unknown = new ArrayList<Listing.Entry>();
+            var deleted = new ArrayList<Listing.Entry>();
+            for (var entry : page.entries())
+                ObjectKeys.idOf(entry.key())
+                        .flatMap(_ -> ObjectKeys.partitionOf(entry.key()))
+                        .filter(partition -> image.partition(partition).isEmpty())
+                        .ifPresent(partition -> (image.wasDeleted(partition.topicId()) ? deleted : unknown).add(entry));
+            return StoreResult.then(
+                    discard(unknown), _ -> StoreResult.then(leftovers.select(deleted, true), this::discard));
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> discard(List<Listing.Entry> objects) {
+        return Deletions.discard(access, objects, query.isDryRun()).map(this::count);
+    }
+
+    private StoreResult<Boolean> count(StoreResult<Discarded> result) {
+        return result.map(discarded -> {
+            total = total.plus(discarded);
+            return true;
+        });
+    }
+
+    private static Promise<StoreResult<Boolean>> refuse(String reason) {
+        return Promise.completed(StoreResult.failed(StoreFailure.Kind.REFUSED, reason));
+    }
+}
