@@ -352,6 +352,11 @@ final class NodeServer implements AutoCloseable {
         peerNetwork.registerHandler(PeerApi.CONDITIONAL_APPEND, appends);
         var schemaStore = http.schemaStore(appends);
         schemas.setDelegate(new SchemaChecks(schemaStore));
+        NewNodeOptions.write(config, peerNetwork.advertisedAddress());
+        var httpUrl = monitoring.url();
+        listeners.requireFree();
+        restore.takeOver(identity.clusterId());
+        restore.finish(quorum, loops.control());
         resources.push(listeners.open(loops, broker, rates, currentValues, passwordChecks));
         peerNetwork.registerHandler(PeerApi.USER_REQUEST, new UserRequestHandler(broker.frameHandler()));
         var sessions = http.sessions(listeners, monitoring.tls(), currentValues, passwordChecks, passwordKey);
@@ -363,8 +368,6 @@ final class NodeServer implements AutoCloseable {
         monitoring.serve(http.schemaApi(sessions, schemaStore));
         resources.push(registration::shutDownControlled);
         resources.push(restApi);
-        NewNodeOptions.write(config, peerNetwork.advertisedAddress());
-        var httpUrl = monitoring.url();
         progress.startStage("partitions");
         broker.onPartitionsOpen(context, quorum, () -> {
             progress.complete();

@@ -1,7 +1,9 @@
 package io.millrace.node;
 
+import io.millrace.config.ConfigValues;
 import io.millrace.model.system.LinuxFeature;
 import io.millrace.node.logging.StderrLogProvider;
+import io.millrace.node.restore.DryRun;
 import io.millrace.node.startup.StartupException;
 import io.millrace.node.startup.SystemClock;
 import io.millrace.quorum.ratis.RatisMetadataLog;
@@ -31,6 +33,11 @@ final class StartCommand {
         Thread.ofPlatform().name("preload").daemon().start(StartCommand::preloadClasses);
         var settings = options.settings();
         for (var warning : settings.warnings()) LOG.info("{}", warning);
+        if (options.isDryRun()) {
+            var run = DryRun.of(ConfigValues.of(settings.texts()), options.restoreOptions(), new SystemClock());
+            System.out.println(options.isJson() ? run.json() : run.text());
+            return;
+        }
         for (var feature : LinuxFeature.values()) if (!feature.isEnabled()) feature.reportMissing(LOG::info);
         var joinOptions = options.joinOptions(System.getenv());
         for (boolean isFirst = true; ; isFirst = false) {

@@ -1,5 +1,6 @@
 package io.millrace.node;
 
+import io.millrace.client.storage.BackupTime;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
@@ -18,6 +19,7 @@ import io.millrace.node.startup.Administrator;
 import io.millrace.node.startup.KafkaConfigProviders;
 import io.millrace.node.startup.SettingsFile;
 import io.millrace.node.startup.StartupException;
+import io.millrace.node.startup.SystemClock;
 import io.millrace.node.tls.OwnCertificate;
 import io.millrace.rpc.ClusterKey;
 import java.nio.file.Path;
@@ -50,6 +52,11 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     private static final String RESTORE_FROM = "--restore-from";
     private static final String READ_ONLY = "--read-only";
     private static final String TAKE_OVER = "--take-over";
+    private static final String AT = "--at";
+    private static final String DRY_RUN = "--dry-run";
+    private static final String JSON = "--json";
+    private static final List<String> WITHOUT_SETTING =
+            List.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER, TAKE_OVER, AT, DRY_RUN, JSON);
     static final String OBJECT_STORE = "--object-store";
 
     /// The listener of `--listen` and `--advertise`. Without `--insecure`, other machines can only reach the
@@ -93,6 +100,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
                                   [--advertise HOST:PORT] [--cluster HOST:PORT] [--http HOST:PORT] [--rack RACK]
                                   [--config FILE]... [--set KEY=VALUE]... [--insecure] [--new-cluster]
                                   [--object-store URL | --restore-from URL [--read-only | --take-over ID]]
+                                  [--at TIME] [--dry-run [--json]]
             Start a node: broker and metadata quorum in one process. The first node starts a new cluster; `millrace
             cluster invite` prints the command that adds another.
 
@@ -112,6 +120,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
                                      file:///PATH. The same on all nodes; see docs/object-storage.md.
               --restore-from URL     As --object-store, but a first node without data begins with the newest
                                      backup there, and takes the store over; see docs/restore.md.
+              --at TIME              Restore the last backup until then, such as 2026-12-24T18:00:00Z or -2h.
+              --dry-run              Print the report of the restore, and change nothing. With --json, as JSON.
               --take-over ID         Restore at once, even if the cluster with this id still uses the store.
               --read-only            Leave the store to its cluster: only follow its backups, and serve consumers.
               --config FILE          A settings file, like Kafka's server.properties. May be repeated; the last wins.
@@ -143,7 +153,8 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
             var option = equals < 0 ? argument : argument.substring(0, equals);
             if (!isKnown(option)) throw unknownOption(ConfigKey.withoutCredentials(argument), option);
             var value = equals < 0 ? null : argument.substring(equals + 1);
-            if (List.of(INSECURE, NEW_CLUSTER, READ_ONLY).contains(option)) options.addSwitch(option, value);
+            if (List.of(INSECURE, NEW_CLUSTER, READ_ONLY, DRY_RUN, JSON).contains(option))
+                options.addSwitch(option, value);
             else options.add(option, value == null ? requiredValue(option, remaining) : value);
         }
         if (options.otherOptions.containsKey(DATA) && options.hasSeveralLogDirs())
@@ -158,15 +169,34 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
         if (restored != null && !restored.equals(otherOptions.getOrDefault(OBJECT_STORE, restored)))
             throw usageError("--restore-from also sets --object-store;");
         if (restored != null) otherOptions.remove(OBJECT_STORE);
-        if (otherOptions.containsKey(TAKE_OVER) && restored == null)
-            throw usageError("--take-over needs --restore-from;");
-        if (otherOptions.containsKey(TAKE_OVER) && otherOptions.containsKey(READ_ONLY))
-            throw usageError("--take-over and --read-only exclude each other;");
+        for (var option : List.of(TAKE_OVER, AT, DRY_RUN))
+            if (otherOptions.containsKey(option) && restored == null)
+                throw usageError(option + " needs --restore-from;");
+        for (var option : List.of(TAKE_OVER, AT))
+            if (otherOptions.containsKey(option) && otherOptions.containsKey(READ_ONLY))
+                throw usageError(option + " and --read-only exclude each other;");
+        if (isJson() && !isDryRun()) throw usageError("--json needs --dry-run;");
     }
 
     /// The options for a restore.
-    RestoreOptions restoreOptions() {
-        return new RestoreOptions(otherOptions.containsKey(RESTORE_FROM), otherOptions.getOrDefault(TAKE_OVER, ""));
+    RestoreOptions restoreOptions() throws StartupException {
+        var at = otherOptions.get(AT);
+        try {
+            return new RestoreOptions(
+                    otherOptions.containsKey(RESTORE_FROM),
+                    otherOptions.getOrDefault(TAKE_OVER, ""),
+                    at == null ? null : BackupTime.parse(at, new SystemClock().wallMs()));
+        } catch (IllegalArgumentException e) {
+            throw StartupException.usage("--at " + e.getMessage(), e);
+        }
+    }
+
+    boolean isDryRun() {
+        return otherOptions.containsKey(DRY_RUN);
+    }
+
+    boolean isJson() {
+        return otherOptions.containsKey(JSON);
     }
 
     /// Whether `--set` names several log directories. `--data` would discard all of them. Those in a file it
@@ -308,8 +338,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     }
 
     private static boolean isKnown(String option) {
-        return List.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER, TAKE_OVER).contains(option)
-                || SETTINGS_BY_OPTION.containsKey(option);
+        return WITHOUT_SETTING.contains(option) || SETTINGS_BY_OPTION.containsKey(option);
     }
 
     /// An unclear value is refused: a misspelt `--insecure=false` must not turn security off.
@@ -340,9 +369,7 @@ public record StartOptions(List<Path> files, List<String> assignments, Map<Strin
     }
 
     private static String suggestion(String option) {
-        var names = Stream.concat(
-                        Stream.of(CONFIG, SET, JOIN, TOKEN, NEW_CLUSTER, TAKE_OVER),
-                        SETTINGS_BY_OPTION.keySet().stream())
+        var names = Stream.concat(WITHOUT_SETTING.stream(), SETTINGS_BY_OPTION.keySet().stream())
                 .map(known -> known.substring(2))
                 .toList();
         var nearest = SpellingSuggestion.suggest(option.replaceFirst("^-+", ""), names);

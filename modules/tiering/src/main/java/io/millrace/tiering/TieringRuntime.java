@@ -96,7 +96,9 @@ public final class TieringRuntime {
         access.of(shard).time().onCommitted(shard.image().remoteLogs().clock());
         if (isFirstImage) partitions.of(shard).start();
         if (shard != first.shard()) return;
-        if (isFirstImage) {
+        // a restore takes the store over at its end
+        if ((isFirstImage || before.remoteLogs().isRestoring())
+                && !shard.image().remoteLogs().isRestoring()) {
             check.start(shard.image().clusterId());
             scheduleTick();
         }

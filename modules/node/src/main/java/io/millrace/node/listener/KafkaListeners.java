@@ -149,6 +149,11 @@ public final class KafkaListeners {
         }
     }
 
+    /// Checks that no other listener has taken an address since [#resolve].
+    public void requireFree() throws StartupException {
+        for (var listener : listeners) resolveFree(listener.spec());
+    }
+
     /// Opens the listeners. Closing the result closes them.
     ///
     /// @param rates  limits how fast clients may connect

@@ -1,30 +1,39 @@
 package io.millrace.node.restore;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ObjectStoreSettings;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.node.startup.StartupException;
 import io.millrace.store.ObjectStore;
+import io.millrace.store.ObjectStores;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.Backup;
+import io.millrace.tiering.backup.BackupKey;
 import io.millrace.tiering.backup.FileThread;
 import io.millrace.tiering.backup.StoredBackups;
 import io.millrace.tiering.restore.RestorePlan;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The object store as a restore uses it, before the node has event loops. The calling thread takes their place.
-final class BackupSource implements AutoCloseable {
+public final class BackupSource implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupSource.class);
 
@@ -40,7 +49,7 @@ final class BackupSource implements AutoCloseable {
     private static final Duration MIN_SILENCE = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /// The newest backup that is intact.
+    /// The newest backup that is intact, of those that the operator wants.
     ///
     /// @param contents of the store when it was read
     /// @param damaged  the newer backups, each with what is wrong
@@ -67,33 +76,68 @@ final class BackupSource implements AutoCloseable {
     private final BlockingQueue<Runnable> completions = new LinkedBlockingQueue<>();
     private final StoredBackups stored;
 
-    /// @param store is closed with this source
-    BackupSource(ObjectStore store, Clock clock, Pause pause) {
+    private BackupSource(ObjectStore store, Clock clock, Pause pause) {
         this.store = store;
         this.clock = clock;
         this.pause = pause;
         this.stored = new StoredBackups(store, completions::add, FileThread.CALLER);
     }
 
+    /// @param settings name an object store
+    public static BackupSource open(ConfigValues settings, Clock clock, Pause pause) {
+        return new BackupSource(
+                ObjectStores.open(ObjectStoreSettings.url(settings).orElseThrow(), settings, () -> false),
+                clock,
+                pause);
+    }
+
+    /// The owner of the store, and its backups.
+    public StoreResult<StoredBackups.Contents> contents() throws InterruptedException {
+        return attempt(stored::allContents);
+    }
+
     String location() {
         return store.location();
     }
 
-    Found findNewest() throws StartupException, InterruptedException {
-        var contents = require(stored::contents);
+    /// @param atMs see [RestoreOptions#atMs]
+    Found find(@Nullable Long atMs) throws StartupException, InterruptedException {
+        var contents = require(stored::allContents);
         if (contents.candidates().isEmpty())
             throw failure(
                     contents.owner().isEmpty()
                             ? "it has no backup. Give the whole URL that the cluster had as --object-store"
                             : "it belongs to cluster %s, which has never completed a backup"
                                     .formatted(contents.owner()));
-        var search = require(() -> stored.readNewest(contents.candidates()));
+        var candidates = atMs == null ? contents.candidates() : contents.until(atMs);
+        if (candidates.isEmpty())
+            throw failure("its oldest backup is of %s. Choose a later --at"
+                    .formatted(Instant.ofEpochMilli(contents.all().stream()
+                            .mapToLong(BackupKey::wallMs)
+                            .min()
+                            .orElseThrow())));
+        var search = require(() -> stored.readNewest(candidates));
         if (search.needsNewerRelease())
             throw failure("a newer release of Millrace has written its backup. Use that release, or a later one");
         var backup = search.backup();
         if (backup == null)
             throw failure("all its backups are damaged (%s)".formatted(String.join("; ", search.damaged())));
-        return new Found(backup, contents, search.damaged());
+        return new Found(withUsedProducerIds(backup, contents), contents, search.damaged());
+    }
+
+    /// A cluster that was restored from the same backup before has given out the ids that follow it.
+    private Backup withUsedProducerIds(Backup backup, StoredBackups.Contents contents)
+            throws StartupException, InterruptedException {
+        var image = backup.image();
+        var others = contents.candidates().stream()
+                .filter(key -> !key.clusterId().equals(image.clusterId()))
+                .toList();
+        var other = require(() -> stored.readNewest(others)).backup();
+        long nextId = other == null ? 0 : other.image().properties().nextProducerId();
+        return nextId <= image.properties().nextProducerId()
+                ? backup
+                : backup.withImage(
+                        image.after(List.of(new MetadataRecord.ProducerIdsAllocated(0, nextId)), image.index()));
     }
 
     /// Watches the store until its owner has taken no backup for a while. The wall clock decides only if the
@@ -103,8 +147,12 @@ final class BackupSource implements AutoCloseable {
     void requireSilence(Found found) throws StartupException, InterruptedException {
         var owner = found.contents().owner();
         var newest = found.contents().candidates().getFirst();
-        long silenceMs = Math.max(
-                MIN_SILENCE.toMillis(), SILENT_INTERVALS * found.backup().intervalMs());
+        // the interval may have changed since an earlier backup
+        var last = newest.wallMs() == found.backup().wallMs()
+                ? null
+                : require(() -> stored.readNewest(List.of(newest))).backup();
+        long intervalMs = Objects.requireNonNullElse(last, found.backup()).intervalMs();
+        long silenceMs = Math.max(MIN_SILENCE.toMillis(), SILENT_INTERVALS * intervalMs);
         // a cluster that was just restored has no backup of its own yet
         boolean isOld = newest.clusterId().equals(owner)
                 && clock.wallMs() - newest.wallMs() > MAX_CLOCK_SKEW.toMillis() + silenceMs;
@@ -117,10 +165,19 @@ final class BackupSource implements AutoCloseable {
                 owner);
         for (long waitedMs = 0; waitedMs < silenceMs; waitedMs += POLL_INTERVAL.toMillis()) {
             pause.sleep(POLL_INTERVAL);
-            var now = require(stored::contents);
-            if (!now.owner().equals(owner) || !found.contents().candidates().containsAll(now.candidates()))
-                throw stillRunning(now.owner());
+            requireUnchanged(found.contents());
         }
+    }
+
+    /// @throws StartupException when the store has got another owner, or its owner has taken a backup
+    void requireUnchanged(StoredBackups.Contents before) throws StartupException, InterruptedException {
+        var now = require(stored::contents);
+        if (!now.owner().equals(before.owner()) || !new HashSet<>(before.all()).containsAll(now.candidates()))
+            throw stillRunning(now.owner());
+    }
+
+    String requireOwner() throws StartupException, InterruptedException {
+        return require(stored::owner);
     }
 
     private StartupException stillRunning(String owner) {

@@ -2,40 +2,52 @@ package io.millrace.node.restore;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
+import io.millrace.config.ServerSettings;
 import io.millrace.disk.LocalDisk;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.NodeIdentity;
+import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.RestoredMetadata;
+import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.model.Clock;
+import io.millrace.net.Loop;
+import io.millrace.node.startup.AccessControlCheck;
+import io.millrace.node.startup.BlockingLoopCall;
 import io.millrace.node.startup.DataDirSetup;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.Quorum;
-import io.millrace.store.ObjectStores;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.TieringRuntime;
+import io.millrace.tiering.backup.BackupKey;
+import io.millrace.tiering.backup.StoredBackups;
 import io.millrace.tiering.restore.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts a new cluster from the newest backup in an object store, in three steps of a node's start:
+/// Starts a new cluster from a backup in an object store, in five steps of a node's start:
 ///
-/// 1. [#prepare] reads the backup, and changes nothing.
-/// 2. [#createMetadata] takes the store over, and makes a metadata log of the backup's image.
-/// 3. [#complete] writes group offsets and schemas, before the node listens for clients.
+/// 1. [#prepare] reads the backup, and changes nothing in the store.
+/// 2. [#createMetadata] makes a metadata log of the backup's image.
+/// 3. [#complete] writes group offsets and schemas.
+/// 4. [#takeOver] makes the new cluster the owner of the store, after everything else that may fail.
+/// 5. [#finish] lets other nodes join, and prints the report. Then the node listens for clients.
 ///
-/// A start that ends anywhere can be repeated. Without a metadata log it begins anew. With one, the metadata says
-/// whether the third step is done. For other starts, all three do nothing.
+/// A start that ends anywhere can be repeated. Before the takeover it begins anew, because the owner may have changed
+/// the store since. After the takeover it continues. For other starts, all steps do nothing.
 public final class Restore implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
 
     /// How long a node with data waits for the store to say whose it is.
     private static final Duration OWNER_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
 
     private final Path dataDir;
     private final RestoreFiles files;
@@ -45,7 +57,10 @@ public final class Restore implements AutoCloseable {
     /// Null unless this start has to create the metadata.
     private @Nullable Prepared prepared;
 
-    private record Prepared(BackupSource source, RestorePlan plan, RestoredDefaults defaults, String report) {}
+    /// What the store must still have at the takeover; null if the operator has named its owner.
+    private StoredBackups.@Nullable Contents silent;
+
+    record Prepared(BackupSource source, RestorePlan plan, RestoredDefaults defaults, String report) {}
 
     private Restore(Path dataDir, boolean isReadOnly, Pause pause) {
         this.dataDir = dataDir;
@@ -67,8 +82,7 @@ public final class Restore implements AutoCloseable {
                     "the restore in %s is not complete: repeat the command with --restore-from, or empty the directory"
                             .formatted(dataDir));
         if (isJoining || !options.isRequested()) return restore;
-        var store = ObjectStores.open(ObjectStoreSettings.url(settings).orElseThrow(), settings, () -> false);
-        var source = new BackupSource(store, clock, pause);
+        var source = BackupSource.open(settings, clock, pause);
         try {
             restore.inspect(source, settings, options);
         } catch (IOException e) {
@@ -85,23 +99,50 @@ public final class Restore implements AutoCloseable {
         var clusterId = LogDirectory.identity(dataDir, new LocalDisk())
                 .map(NodeIdentity::clusterId)
                 .orElse("");
-        if (files.hasCluster()) {
+        boolean isStale = files.isPlanned() && !source.requireOwner().equals(clusterId);
+        if (files.hasCluster() && !isStale) {
             if (!files.hasReport() && !(isReadOnly && files.hasJoined())) refuseOtherCluster(source, clusterId);
             LOG.info("{} has the data of a node, so --restore-from only names the object store", dataDir);
             return;
         }
-        var otherFile = clusterId.isEmpty() ? files.findOtherFile() : Optional.<Path>empty();
+        var otherFile = clusterId.isEmpty() && !isStale ? files.findOtherFile() : Optional.<Path>empty();
         if (otherFile.isPresent())
             throw StartupException.of(
                     "cannot restore into %s, and nothing was changed: it is not empty (%s). Choose another --data"
                             .formatted(dataDir, otherFile.get().getFileName()));
-        var found = isReadOnly ? source.findNewest().withoutGroups() : source.findNewest();
+        var found = source.find(options.atMs());
+        AccessControlCheck.check(settings, found.backup().image());
         var owner = found.contents().owner();
-        if (!isReadOnly && !owner.equals(clusterId) && !owner.equals(options.takeOver())) source.requireSilence(found);
+        if (!isReadOnly && !owner.equals(clusterId) && !owner.equals(options.takeOver())) {
+            source.requireSilence(found);
+            silent = found.contents();
+        }
+        if (isStale)
+            files.setAside(ServerSettings.dataDirectories(settings).stream()
+                    .skip(1)
+                    .map(Path::of)
+                    .toList());
+        prepared = plan(source, found, settings);
+    }
+
+    /// Changes nothing.
+    static Prepared plan(BackupSource source, BackupSource.Found whole, ConfigValues settings)
+            throws StartupException, InterruptedException {
+        boolean isReadOnly = settings.get(ObjectStoreSettings.READ_ONLY);
+        var found = isReadOnly ? whole.withoutGroups() : whole;
         var plan = source.plan(found.backup(), isReadOnly);
         var report = new RestoreReport(source.location(), found, plan, source.newestTimestamps(plan), isReadOnly);
         var defaults = new RestoredDefaults(plan.backup(), settings);
-        prepared = new Prepared(source, plan, defaults, report.text() + defaults.report());
+        return new Prepared(source, plan, defaults, report.text() + defaults.report() + otherBackups(found));
+    }
+
+    /// A copy of a bucket may have the backups of a restored cluster, and still name the owner before it.
+    private static String otherBackups(BackupSource.Found found) {
+        var newest = BackupKey.newestFirst(found.contents().all()).getFirst();
+        if (newest.clusterId().equals(found.contents().candidates().getFirst().clusterId())
+                || newest.clusterId().equals(found.backup().image().clusterId())) return "";
+        return "  WARNING: cluster %s does not own the store, but has newer backups. To restore that cluster: --at %s\n"
+                .formatted(newest.clusterId(), Instant.ofEpochMilli(newest.wallMs()));
     }
 
     /// The node may also belong to the cluster that owns the store. A store that is down does not stop its start.
@@ -129,17 +170,16 @@ public final class Restore implements AutoCloseable {
         try {
             if (!isReadOnly) begun.source().write(begun.plan(), identity.clusterId());
             files.begin(begun.plan().backup(), begun.report());
-            if (!isReadOnly) begun.source().takeOver(identity.clusterId());
+            if (!isReadOnly) files.markPlanned();
             files.createLog(
                     RestoredMetadata.of(begun.defaults().image(), identity.clusterId(), identity.nodeId(), isReadOnly),
                     identity.nodeId());
         } catch (IOException e) {
             throw DataDirSetup.startupException(dataDir, e);
         }
-        close();
     }
 
-    /// Called when the node is active, before it listens for clients. Prints and logs what was restored.
+    /// Called when the node is active, before it listens for clients.
     ///
     /// @param tiering null if the node has no object store
     public void complete(@Nullable TieringRuntime tiering, Quorum quorum)
@@ -154,6 +194,37 @@ public final class Restore implements AutoCloseable {
         }
         try {
             if (isRestoring) new RestoreCompletion(tiering.backups(), pause).run(files.readBackup());
+        } catch (IOException e) {
+            throw DataDirSetup.startupException(dataDir, e);
+        }
+    }
+
+    /// Called when nothing else can fail the start.
+    public void takeOver(String clusterId) throws StartupException, InterruptedException {
+        if (prepared != null && !isReadOnly) {
+            if (silent != null) prepared.source().requireUnchanged(silent);
+            prepared.source().takeOver(clusterId);
+        }
+        close();
+        try {
+            files.markOwner();
+        } catch (IOException e) {
+            throw DataDirSetup.startupException(dataDir, e);
+        }
+    }
+
+    /// Tells the controller that the restore is complete. Prints and logs what was restored.
+    public void finish(Quorum quorum, Loop loop) throws StartupException, InterruptedException {
+        if (!files.isUnfinished()) return;
+        var response = BlockingLoopCall.await(
+                loop,
+                () -> quorum.submitWithRetries(new StoreCommand.CompleteRestore(), loop),
+                "the controller",
+                COMMAND_TIMEOUT);
+        if (response instanceof ControllerResponse.Refused refused)
+            throw StartupException.of(
+                    "cannot complete the restore (%s). Repeat this command".formatted(refused.message()));
+        try {
             var report = files.readReport();
             report.lines().forEach(line -> LOG.info("{}", line.strip()));
             System.out.println(report + "  this report is in " + files.reportFile());

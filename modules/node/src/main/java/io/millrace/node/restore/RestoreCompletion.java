@@ -8,7 +8,7 @@ import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.Backups;
 import java.time.Duration;
 
-/// The last step of a restore. The only node has just been activated, so [Backups#completeRestore] is repeated until
+/// The third step of a [Restore]. The only node has just been activated, so [Backups#restoreState] is repeated until
 /// its partitions are open and its coordinators loaded.
 final class RestoreCompletion {
 
@@ -32,7 +32,7 @@ final class RestoreCompletion {
     void run(Backup backup) throws StartupException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             var result = BlockingLoopCall.await(
-                    backups.loop(), () -> backups.completeRestore(backup), "the restore", ATTEMPT_TIMEOUT);
+                    backups.loop(), () -> backups.restoreState(backup), "the restore", ATTEMPT_TIMEOUT);
             if (!(result instanceof StoreResult.Failed<Boolean>(var failure))) return;
             if (failure.kind() == StoreFailure.Kind.REFUSED || attempt == MAX_ATTEMPTS)
                 throw StartupException.of(

@@ -66,6 +66,7 @@ class RestoreTest {
     private Duration waited = Duration.ZERO;
     private Runnable whileWaiting = () -> {};
     private long backups;
+    private String cluster = "lost";
     private @Nullable Map<String, String> topicDefaults = Map.of();
 
     RestoreTest(@TempDir Path temp) throws IOException {
@@ -76,7 +77,7 @@ class RestoreTest {
 
     private Path backUp(long wallMs, MetadataRecord... more) throws IOException {
         var records = new ArrayList<MetadataRecord>(List.of(
-                new ClusterCreated("lost"),
+                new ClusterCreated(cluster),
                 new TopicCreated(ORDERS, "orders"),
                 new PartitionCreated(ORDERS, 0, PartitionState.ofReplicas(List.of(1, 2)))));
         records.addAll(List.of(more));
@@ -95,11 +96,12 @@ class RestoreTest {
         });
     }
 
-    /// As far as the metadata log.
+    /// Without the steps that need a running node.
     private void restore(RestoreOptions options) throws Exception {
         try (var restore = prepare(options)) {
             createIdentity(NEW);
             restore.createMetadata(NEW);
+            restore.takeOver(NEW.clusterId());
         }
     }
 
@@ -219,6 +221,46 @@ class RestoreTest {
                 .image();
         assertEquals(ORDERS, image.topic("orders").orElseThrow().id());
         assertTrue(image.remoteLogs().isRestoring());
+    }
+
+    @Test
+    void aRestoreThatEndsBeforeTheTakeoverBeginsAnewWithTheNewestBackup() throws Exception {
+        backUp(1_000);
+        try (var restore = prepare(REQUESTED)) {
+            createIdentity(NEW);
+            restore.createMetadata(NEW);
+            backUp(2_000);
+            assertThrows(StartupException.class, () -> restore.takeOver("new"));
+        }
+        assertEquals("lost", owner());
+
+        restore(REQUESTED);
+
+        assertTrue(report().contains("backup of 1970-01-01T00:00:02Z"), report());
+        assertEquals("new", owner());
+    }
+
+    @Test
+    void aTimeSelectsABackupOfAnyClusterAndADryRunChangesNothing() throws Exception {
+        backUp(1_000);
+        backUp(2_000);
+        var key = new BackupKey("next", 0, 0, 3_000, 1);
+        Files.createDirectories(store.resolve("backups/next"));
+        cluster = "next";
+        Files.move(backUp(3_000), store.resolve(key.toString()));
+        var before = allFiles();
+
+        assertTrue(dryRun(1_999L).contains("backup of 1970-01-01T00:00:01Z"));
+        assertTrue(dryRun(3_000L).startsWith("restored cluster next"));
+        assertTrue(dryRun(null).contains("has newer backups. To restore that cluster: --at 1970-01-01T00:00:03Z"));
+        var refusal = assertThrows(StartupException.class, () -> dryRun(999L));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("its oldest backup is of 1970-01-01T00:00:01Z"));
+        assertEquals(before, allFiles());
+    }
+
+    private String dryRun(@Nullable Long atMs) throws Exception {
+        return DryRun.of(ConfigValues.of(settings), new RestoreOptions(true, "", atMs), clock)
+                .text();
     }
 
     @Test

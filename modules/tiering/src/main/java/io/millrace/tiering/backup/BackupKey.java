@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The name of a backup in the store. Backups are ordered by the age of their metadata, not by when they arrive,
 /// so a PUT that takes effect late does no harm.
@@ -48,8 +49,17 @@ public record BackupKey(String clusterId, long clockMs, long index, long wallMs,
     /// yet, those of the clusters that it was restored from.
     public static List<BackupKey> candidates(List<BackupKey> all, String clusterId) {
         var own = all.stream().filter(key -> key.clusterId.equals(clusterId)).toList();
-        return (own.isEmpty() ? all : own)
-                .stream().sorted(Comparator.reverseOrder()).toList();
+        return newestFirst(own.isEmpty() ? all : own);
+    }
+
+    /// The clocks and indexes of two clusters cannot be compared, so the wall time of their last backups orders them.
+    public static List<BackupKey> newestFirst(List<BackupKey> keys) {
+        var lastWallMs = keys.stream().collect(Collectors.toMap(BackupKey::clusterId, BackupKey::wallMs, Math::max));
+        return keys.stream()
+                .sorted(Comparator.<BackupKey>comparingLong(key -> lastWallMs.getOrDefault(key.clusterId, 0L))
+                        .thenComparing(ORDER)
+                        .reversed())
+                .toList();
     }
 
     boolean hasNewerImageThan(BackupKey other) {

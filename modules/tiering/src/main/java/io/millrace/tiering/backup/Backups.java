@@ -8,7 +8,6 @@ import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shards;
-import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
@@ -178,22 +177,16 @@ public final class Backups {
         return access.context().peers().sendCommand(command, access.loop());
     }
 
-    /// The last step of a restore: writes what is not in the metadata, and then tells the controller. Fails until
+    /// Writes what a restore does not find in the metadata; [StoreCommand.CompleteRestore] follows. Fails until
     /// the partitions are open and the coordinators loaded. Repeat it unless the failure is a refusal.
     ///
     /// @param backup that of the plan
-    public Promise<StoreResult<Boolean>> completeRestore(Backup backup) {
+    public Promise<StoreResult<Boolean>> restoreState(Backup backup) {
         List<Supplier<Promise<StoreResult<Boolean>>>> steps = List.of(
                 () -> naming("the schemas", schemaLog.write(backup.schemas())),
                 () -> naming(
                         "the offsets of groups",
-                        restoreGroups(backup.restoredGroups()).map(GroupRestore::outcomeOf)),
-                () -> naming(
-                        "the metadata",
-                        send(new StoreCommand.CompleteRestore())
-                                .map(response -> response instanceof ControllerResponse.Refused refused
-                                        ? StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, refused.message())
-                                        : StoreResult.of(true))));
+                        restoreGroups(backup.restoredGroups()).map(GroupRestore::outcomeOf)));
         return Steps.forEach(steps, Supplier::get);
     }
 

@@ -25,9 +25,21 @@ public final class StoredBackups {
 
     /// Who owns the store, and which backups it has.
     ///
-    /// @param owner      the id of a cluster; empty if there is none
-    /// @param candidates see [BackupKey#candidates]
-    public record Contents(String owner, List<BackupKey> candidates) {}
+    /// @param owner the id of a cluster; empty if there is none
+    /// @param all   the backups that were listed
+    public record Contents(String owner, List<BackupKey> all) {
+
+        /// See [BackupKey#candidates].
+        public List<BackupKey> candidates() {
+            return BackupKey.candidates(all, owner);
+        }
+
+        /// The backups of all clusters that were taken at a time or before, the newest first.
+        public List<BackupKey> until(long wallMs) {
+            return BackupKey.newestFirst(
+                    all.stream().filter(key -> key.wallMs() <= wallMs).toList());
+        }
+    }
 
     /// The result of a search for the newest backup that is intact.
     ///
@@ -45,6 +57,12 @@ public final class StoredBackups {
         this.fileThread = fileThread;
     }
 
+    /// With the backups of all clusters.
+    public Promise<StoreResult<Contents>> allContents() {
+        return StoreResult.then(owner(), owner -> list().map(listed -> listed.map(all -> new Contents(owner, all))));
+    }
+
+    /// With only the [Contents#candidates].
     public Promise<StoreResult<Contents>> contents() {
         return StoreResult.then(
                 owner(), owner -> candidates(owner).map(result -> result.map(keys -> new Contents(owner, keys))));
