@@ -3,6 +3,7 @@ package io.millrace.sim.link;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.PartitionStatus;
 import io.millrace.sim.InvariantViolation;
+import io.millrace.sim.client.PartitionContents;
 import io.millrace.sim.link.LinkRunSpec.Feature;
 import java.util.HashSet;
 import java.util.Map;

@@ -3,6 +3,8 @@ package io.millrace.sim.link;
 import io.millrace.model.Promise;
 import io.millrace.model.link.MirrorState;
 import io.millrace.sim.InvariantViolation;
+import io.millrace.sim.client.Outcome;
+import io.millrace.sim.client.SiteClient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,9 @@ package io.millrace.sim.link;
 
 import io.millrace.model.Promise;
 import io.millrace.sim.InvariantViolation;
+import io.millrace.sim.client.Outcome;
+import io.millrace.sim.client.SiteClient;
+import io.millrace.sim.client.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,6 +1,7 @@
 package io.millrace.sim.link;
 
 import io.millrace.config.CoordinatorSettings;
+import io.millrace.sim.client.Timeline;
 import io.millrace.sim.cluster.Simulation;
 import io.millrace.sim.cluster.Site;
 import io.millrace.sim.host.SimulationContext;

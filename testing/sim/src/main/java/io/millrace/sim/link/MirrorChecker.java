@@ -5,6 +5,7 @@ import io.millrace.metadata.image.MirrorPartition.Stop;
 import io.millrace.model.PartitionId;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.sim.InvariantViolation;
+import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.cluster.CompactedBatches;
 import io.millrace.sim.link.LinkRunSpec.Feature;
 import java.util.HashSet;

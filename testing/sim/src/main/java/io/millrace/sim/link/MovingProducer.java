@@ -2,6 +2,9 @@ package io.millrace.sim.link;
 
 import io.millrace.model.Promise;
 import io.millrace.sim.InvariantViolation;
+import io.millrace.sim.client.Outcome;
+import io.millrace.sim.client.ProducerSession;
+import io.millrace.sim.client.SiteClient;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.Partition;
+import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.cluster.BatchLineage;
 import io.millrace.sim.cluster.CompactedBatches;
 import io.millrace.sim.cluster.InvariantChecker;

@@ -1,6 +1,8 @@
 package io.millrace.sim.link;
 
 import io.millrace.model.Promise;
+import io.millrace.sim.client.SiteAdmin;
+import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.link.LinkRunSpec.Feature;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,6 +1,9 @@
 package io.millrace.sim.link;
 
 import io.millrace.model.Promise;
+import io.millrace.sim.client.Outcome;
+import io.millrace.sim.client.ProducerSession;
+import io.millrace.sim.client.SiteClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

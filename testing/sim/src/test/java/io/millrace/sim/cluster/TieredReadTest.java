@@ -322,7 +322,7 @@ class TieredReadTest {
                 .mapToObj(i -> new TieredClient(cluster.nodes, i).startFetch(TOPIC, cluster.client.request(i, TOPIC)))
                 .toList();
         fetches.forEach(cluster.client::await);
-        assertEquals(1, cluster.requests.stream().filter(manifests).count());
+        assertEquals(2, cluster.requests.stream().filter(manifests).count(), "for all readers, and for the sweep");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkRequest.Forward;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.NamePatterns;
+import io.millrace.sim.client.SiteClient;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;

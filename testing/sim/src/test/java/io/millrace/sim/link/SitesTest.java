@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.millrace.model.Promise;
+import io.millrace.sim.client.Outcome;
+import io.millrace.sim.client.RequestRouter;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.workload.SimKafkaClient;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.millrace.sim.link;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
+import io.millrace.sim.client.Outcome;
+import io.millrace.sim.client.Timeline;
 import io.millrace.sim.cluster.Site;
 import io.millrace.sim.host.SimulationContext;
 import io.millrace.sim.host.WideAreaNetwork;

@@ -1,14 +1,14 @@
-package io.millrace.sim.link;
+package io.millrace.sim.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
+import io.millrace.sim.client.RequestRouter.Coordinator;
+import io.millrace.sim.client.RequestRouter.Leader;
+import io.millrace.sim.client.RequestRouter.Target;
 import io.millrace.sim.cluster.Site;
-import io.millrace.sim.link.RequestRouter.Coordinator;
-import io.millrace.sim.link.RequestRouter.Leader;
-import io.millrace.sim.link.RequestRouter.Target;
 import io.millrace.sim.workload.SimKafkaClient;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -52,23 +52,23 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /// Writes and reads the records and offsets of one cluster.
-final class SiteClient {
+public final class SiteClient {
 
     private static final int MAX_FETCH_BYTES = 1 << 20;
 
-    final SimKafkaClient kafka;
-    final RequestRouter router;
+    public final SimKafkaClient kafka;
+    public final RequestRouter router;
     private final int patienceMs;
 
     /// @param patienceMs for how long each request is repeated
-    SiteClient(Site site, int patienceMs) {
+    public SiteClient(Site site, int patienceMs) {
         this.kafka = site.newClient();
         this.router = new RequestRouter(kafka, patienceMs);
         this.patienceMs = patienceMs;
     }
 
     /// A batch with a record for each text: `key=value`, `key=` for a tombstone, or `value` without a key.
-    BatchBuilder batch(String... records) {
+    public BatchBuilder batch(String... records) {
         var batch = new BatchBuilder();
         for (var text : records) {
             int separator = text.indexOf('=');
@@ -82,7 +82,7 @@ final class SiteClient {
     }
 
     /// The text that [#batch] makes this record of.
-    static String text(LogRecord record) {
+    public static String text(LogRecord record) {
         var key = record.key();
         var value = record.value();
         return (key == null ? "" : UTF_8.decode(key.duplicate()) + "=")
@@ -90,12 +90,12 @@ final class SiteClient {
     }
 
     /// With `acks=all`. A transactional batch adds the partition to its transaction.
-    Promise<Outcome<PartitionProduceResponse>> produce(
+    public Promise<Outcome<PartitionProduceResponse>> produce(
             String topic, int partition, ByteBuffer batch, @Nullable String transactionalId) {
         return produce(topic, partition, batch, transactionalId, true);
     }
 
-    Promise<Outcome<PartitionProduceResponse>> produce(
+    public Promise<Outcome<PartitionProduceResponse>> produce(
             String topic, int partition, ByteBuffer batch, @Nullable String transactionalId, boolean mayRepeat) {
         var request = new ProduceRequestData()
                 .setAcks((short) -1)
@@ -114,7 +114,7 @@ final class SiteClient {
                 .map(outcome -> outcome.map(partOf));
     }
 
-    Promise<Outcome<FetchResponseData.PartitionData>> fetch(
+    public Promise<Outcome<FetchResponseData.PartitionData>> fetch(
             String topic, int partition, long offset, IsolationLevel isolation) {
         var request = new FetchRequestData()
                 .setIsolationLevel(isolation.id())
@@ -134,7 +134,7 @@ final class SiteClient {
     }
 
     /// @param timestampMs -2 for the log start offset, -1 for the high watermark
-    Promise<Outcome<ListOffsetsPartitionResponse>> listOffset(String topic, int partition, long timestampMs) {
+    public Promise<Outcome<ListOffsetsPartitionResponse>> listOffset(String topic, int partition, long timestampMs) {
         var request = new ListOffsetsRequestData()
                 .setReplicaId(-1)
                 .setTopics(List.of(new ListOffsetsTopic()
@@ -152,7 +152,8 @@ final class SiteClient {
     }
 
     /// Commits an offset without being a member of the group.
-    Promise<Outcome<OffsetCommitResponsePartition>> commit(String group, String topic, int partition, long offset) {
+    public Promise<Outcome<OffsetCommitResponsePartition>> commit(
+            String group, String topic, int partition, long offset) {
         var request = new OffsetCommitRequestData()
                 .setGroupId(group)
                 .setTopics(List.of(new OffsetCommitRequestTopic()
@@ -170,7 +171,7 @@ final class SiteClient {
     }
 
     /// The committed offset; -1 if there is none.
-    Promise<Outcome<Long>> committed(String group, String topic, int partition) {
+    public Promise<Outcome<Long>> committed(String group, String topic, int partition) {
         var request = new OffsetFetchRequestData()
                 .setGroupId(group)
                 .setTopics(
@@ -187,7 +188,7 @@ final class SiteClient {
     }
 
     /// Sets the start offset of a share group without members.
-    Promise<Outcome<Short>> setShareStart(String group, String topic, int partition, long offset) {
+    public Promise<Outcome<Short>> setShareStart(String group, String topic, int partition, long offset) {
         var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
         request.topics()
                 .add(new AlterShareGroupOffsetsRequestTopic()
@@ -211,7 +212,7 @@ final class SiteClient {
     }
 
     /// The start offset of a share group; -1 if there is none.
-    Promise<Outcome<Long>> shareStart(String group, String topic, int partition) {
+    public Promise<Outcome<Long>> shareStart(String group, String topic, int partition) {
         var request = new DescribeShareGroupOffsetsRequestData()
                 .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
                         .setGroupId(group)
@@ -233,12 +234,12 @@ final class SiteClient {
     }
 
     /// Sends a request of whose response only one part matters.
-    <R extends ApiMessage, P> Promise<Outcome<P>> send(
+    public <R extends ApiMessage, P> Promise<Outcome<P>> send(
             Target target, ApiMessage request, int version, Function<R, P> partOf, Function<P, Short> errorOf) {
         return router.send(target, request, version, partOf.andThen(errorOf)).map(outcome -> outcome.map(partOf));
     }
 
-    static Target coordinatorOf(String group) {
+    public static Target coordinatorOf(String group) {
         return new Coordinator(CoordinatorType.GROUP, group);
     }
 }

@@ -1,11 +1,11 @@
-package io.millrace.sim.link;
+package io.millrace.sim.client;
 
 import io.millrace.metadata.link.LinkCodec;
 import io.millrace.model.Promise;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
-import io.millrace.sim.link.RequestRouter.AnyNode;
-import io.millrace.sim.link.RequestRouter.Leader;
+import io.millrace.sim.client.RequestRouter.AnyNode;
+import io.millrace.sim.client.RequestRouter.Leader;
 import io.millrace.wire.LinkField;
 import java.util.List;
 import java.util.Map;
@@ -36,11 +36,11 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Changes the topics and links of one cluster.
-record SiteAdmin(SiteClient client) {
+public record SiteAdmin(SiteClient client) {
 
     private static final int TIMEOUT_MS = 5_000;
 
-    Promise<Outcome<LinkAnswer>> link(LinkRequest request) {
+    public Promise<Outcome<LinkAnswer>> link(LinkRequest request) {
         return client.send(
                 new AnyNode(),
                 LinkField.add(LinkCodec.encode(request), new ListPartitionReassignmentsRequestData()),
@@ -58,7 +58,7 @@ record SiteAdmin(SiteClient client) {
                 .orElse(new LinkAnswer.Failed(error, "the response has no answer"));
     }
 
-    Promise<Outcome<CreateTopicsResponseData>> createTopic(
+    public Promise<Outcome<CreateTopicsResponseData>> createTopic(
             String name, int partitions, int replicas, Map<String, String> settings) {
         var topic =
                 new CreatableTopic().setName(name).setNumPartitions(partitions).setReplicationFactor((short) replicas);
@@ -74,7 +74,7 @@ record SiteAdmin(SiteClient client) {
                 response -> response.topics().find(name).errorCode());
     }
 
-    Promise<Outcome<DeleteTopicsResponseData>> deleteTopic(String name) {
+    public Promise<Outcome<DeleteTopicsResponseData>> deleteTopic(String name) {
         var request = new DeleteTopicsRequestData().setTopicNames(List.of(name)).setTimeoutMs(TIMEOUT_MS);
         return client.router.send(
                 new AnyNode(),
@@ -84,7 +84,7 @@ record SiteAdmin(SiteClient client) {
     }
 
     /// If this request arrives late, it cannot delete a later topic of the same name.
-    Promise<Outcome<DeleteTopicsResponseData>> deleteTopic(Uuid id) {
+    public Promise<Outcome<DeleteTopicsResponseData>> deleteTopic(Uuid id) {
         var request = new DeleteTopicsRequestData()
                 .setTopics(List.of(new DeleteTopicsRequestData.DeleteTopicState().setTopicId(id)))
                 .setTimeoutMs(TIMEOUT_MS);
@@ -95,7 +95,7 @@ record SiteAdmin(SiteClient client) {
                 response -> response.responses().iterator().next().errorCode());
     }
 
-    Promise<Outcome<CreatePartitionsResponseData>> setPartitionCount(String topic, int count) {
+    public Promise<Outcome<CreatePartitionsResponseData>> setPartitionCount(String topic, int count) {
         var request = new CreatePartitionsRequestData().setTimeoutMs(TIMEOUT_MS);
         request.topics()
                 .add(new CreatePartitionsTopic().setName(topic).setCount(count).setAssignments(null));
@@ -106,7 +106,7 @@ record SiteAdmin(SiteClient client) {
                 response -> response.results().getFirst().errorCode());
     }
 
-    Promise<Outcome<IncrementalAlterConfigsResponseData>> setConfig(String topic, String name, String value) {
+    public Promise<Outcome<IncrementalAlterConfigsResponseData>> setConfig(String topic, String name, String value) {
         var resource = new IncrementalAlterConfigsRequestData.AlterConfigsResource()
                 .setResourceType(ConfigResource.Type.TOPIC.id())
                 .setResourceName(topic);
@@ -123,7 +123,7 @@ record SiteAdmin(SiteClient client) {
                 response -> response.responses().getFirst().errorCode());
     }
 
-    Promise<Outcome<DeleteRecordsResponseData>> deleteRecords(String topic, int partition, long before) {
+    public Promise<Outcome<DeleteRecordsResponseData>> deleteRecords(String topic, int partition, long before) {
         var request = new DeleteRecordsRequestData()
                 .setTimeoutMs(TIMEOUT_MS)
                 .setTopics(List.of(new DeleteRecordsTopic()
@@ -143,7 +143,7 @@ record SiteAdmin(SiteClient client) {
     }
 
     /// Begins to move a partition.
-    Promise<Outcome<AlterPartitionReassignmentsResponseData>> move(
+    public Promise<Outcome<AlterPartitionReassignmentsResponseData>> move(
             String topic, int partition, List<Integer> replicas) {
         var request = new AlterPartitionReassignmentsRequestData()
                 .setTimeoutMs(TIMEOUT_MS)

@@ -1,9 +1,9 @@
-package io.millrace.sim.link;
+package io.millrace.sim.client;
 
 import io.millrace.model.Promise;
-import io.millrace.sim.link.RequestRouter.AnyNode;
-import io.millrace.sim.link.RequestRouter.Coordinator;
-import io.millrace.sim.link.RequestRouter.Target;
+import io.millrace.sim.client.RequestRouter.AnyNode;
+import io.millrace.sim.client.RequestRouter.Coordinator;
+import io.millrace.sim.client.RequestRouter.Target;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,21 +16,21 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /// The id, epoch and sequence numbers of an idempotent or transactional producer. It may send to any cluster.
-final class ProducerSession {
+public final class ProducerSession {
 
-    final @Nullable String transactionalId;
+    public final @Nullable String transactionalId;
     private final Map<String, Integer> sequences = new HashMap<>();
     private long id;
     private short epoch;
 
-    ProducerSession(@Nullable String transactionalId, long id, short epoch) {
+    public ProducerSession(@Nullable String transactionalId, long id, short epoch) {
         this.transactionalId = transactionalId;
         this.id = id;
         this.epoch = epoch;
     }
 
     /// @param transactionalId null for a producer that is only idempotent
-    static Promise<Outcome<ProducerSession>> open(
+    public static Promise<Outcome<ProducerSession>> open(
             SiteClient client, @Nullable String transactionalId, int transactionTimeoutMs) {
         var request = new InitProducerIdRequestData()
                 .setTransactionalId(transactionalId)
@@ -41,22 +41,23 @@ final class ProducerSession {
                         new ProducerSession(transactionalId, response.producerId(), response.producerEpoch())));
     }
 
-    long id() {
+    public long id() {
         return id;
     }
 
     /// The next batch for a partition. Sending it twice is a retry.
-    ByteBuffer nextBatch(SiteClient client, String topic, int partition, String... records) {
+    public ByteBuffer nextBatch(SiteClient client, String topic, int partition, String... records) {
         int sequence = sequences.merge(topic + "-" + partition, records.length, Integer::sum) - records.length;
         var batch = client.batch(records).producer(id, epoch, sequence);
         return (transactionalId == null ? batch : batch.transactional()).build();
     }
 
-    Promise<Outcome<PartitionProduceResponse>> send(SiteClient client, String topic, int partition, String... records) {
+    public Promise<Outcome<PartitionProduceResponse>> send(
+            SiteClient client, String topic, int partition, String... records) {
         return client.produce(topic, partition, nextBatch(client, topic, partition, records), transactionalId);
     }
 
-    Promise<Outcome<EndTxnResponseData>> endTransaction(SiteClient client, boolean isCommit) {
+    public Promise<Outcome<EndTxnResponseData>> endTransaction(SiteClient client, boolean isCommit) {
         var request = new EndTxnRequestData()
                 .setTransactionalId(transactionalId)
                 .setProducerId(id)

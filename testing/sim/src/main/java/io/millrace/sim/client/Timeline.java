@@ -1,4 +1,4 @@
-package io.millrace.sim.link;
+package io.millrace.sim.client;
 
 import io.millrace.model.Promise;
 import io.millrace.sim.host.EventQueue;
@@ -6,28 +6,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /// Runs the events of a simulation, for code that waits step by step.
-record Timeline(EventQueue events) {
+public record Timeline(EventQueue events) {
 
     private static final int POLL_MS = 50;
 
     /// Every request has a timeout, so a promise that takes longer is a bug.
     private static final int MAX_WAIT_MS = 600_000;
 
-    long nowMs() {
+    public long nowMs() {
         return events.elapsedMs();
     }
 
-    void schedule(long delayMs, Runnable work) {
+    public void schedule(long delayMs, Runnable work) {
         events.schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), work);
     }
 
-    void runFor(long ms) {
+    public void runFor(long ms) {
         var end = new Promise<Boolean>();
         schedule(ms, () -> end.complete(true));
         while (!end.isDone()) events.step();
     }
 
-    <T> T await(Promise<T> promise) {
+    public <T> T await(Promise<T> promise) {
         long deadlineMs = nowMs() + MAX_WAIT_MS;
         boolean hasEvents = true;
         while (hasEvents && !promise.isDone() && nowMs() < deadlineMs) hasEvents = events.step();
@@ -35,7 +35,7 @@ record Timeline(EventQueue events) {
     }
 
     /// Whether `condition`, which may itself wait, becomes true in time.
-    boolean runUntil(long withinMs, BooleanSupplier condition) {
+    public boolean runUntil(long withinMs, BooleanSupplier condition) {
         long deadlineMs = nowMs() + withinMs;
         while (!condition.getAsBoolean()) {
             if (nowMs() > deadlineMs) return false;

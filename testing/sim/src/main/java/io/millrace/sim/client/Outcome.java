@@ -1,4 +1,4 @@
-package io.millrace.sim.link;
+package io.millrace.sim.client;
 
 import java.util.function.Function;
 import org.apache.kafka.common.errors.RetriableException;
@@ -9,24 +9,24 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param error `REQUEST_TIMED_OUT` if the last attempt had no response
 /// @param found null without a response
-record Outcome<T>(Errors error, @Nullable T found) {
+public record Outcome<T>(Errors error, @Nullable T found) {
 
-    boolean isOk() {
+    public boolean isOk() {
         return error == Errors.NONE;
     }
 
     /// Whether a later attempt may succeed. This attempt may have had an effect.
-    boolean isRetriable() {
+    public boolean isRetriable() {
         return error.exception() instanceof RetriableException || error == Errors.CONCURRENT_TRANSACTIONS;
     }
 
     /// @throws IllegalStateException if the request has failed
-    T value() {
+    public T value() {
         if (!isOk() || found == null) throw new IllegalStateException("the request has failed: " + this);
         return found;
     }
 
-    <U> Outcome<U> map(Function<T, U> function) {
+    public <U> Outcome<U> map(Function<T, U> function) {
         return new Outcome<>(error, found == null ? null : function.apply(found));
     }
 }

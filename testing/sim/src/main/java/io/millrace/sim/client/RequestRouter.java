@@ -1,4 +1,4 @@
-package io.millrace.sim.link;
+package io.millrace.sim.client;
 
 import io.millrace.model.Promise;
 import io.millrace.sim.workload.SimKafkaClient;
@@ -21,18 +21,18 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
 /// Sends each request to the node that is responsible for it, and repeats it after retriable errors. May be called
 /// outside the client's event loop.
-final class RequestRouter {
+public final class RequestRouter {
 
     private static final int RETRY_DELAY_MS = 200;
     private static final int LOOKUP_TIMEOUT_MS = 1_000;
 
-    sealed interface Target {}
+    public sealed interface Target {}
 
-    record AnyNode() implements Target {}
+    public record AnyNode() implements Target {}
 
-    record Leader(String topic, int partition) implements Target {}
+    public record Leader(String topic, int partition) implements Target {}
 
-    record Coordinator(CoordinatorType type, String key) implements Target {}
+    public record Coordinator(CoordinatorType type, String key) implements Target {}
 
     private final SimKafkaClient client;
     private final int patienceMs;
@@ -40,18 +40,18 @@ final class RequestRouter {
     private int unansweredCount;
 
     /// @param patienceMs for how long a response is awaited, and for how long a request is repeated
-    RequestRouter(SimKafkaClient client, int patienceMs) {
+    public RequestRouter(SimKafkaClient client, int patienceMs) {
         this.client = client;
         this.patienceMs = patienceMs;
     }
 
     /// @param errorOf finds the error code in a response
-    <R extends ApiMessage> Promise<Outcome<R>> send(
+    public <R extends ApiMessage> Promise<Outcome<R>> send(
             Target target, ApiMessage request, int version, Function<R, Short> errorOf) {
         return send(target, request, version, errorOf, true);
     }
 
-    <R extends ApiMessage> Promise<Outcome<R>> send(
+    public <R extends ApiMessage> Promise<Outcome<R>> send(
             Target target, ApiMessage request, int version, Function<R, Short> errorOf, boolean mayRepeat) {
         var result = new Promise<Outcome<R>>();
         long deadlineMs = nowMs() + (mayRepeat ? patienceMs : 0);
@@ -60,7 +60,7 @@ final class RequestRouter {
     }
 
     /// How many attempts may still take effect, at any later time.
-    int unansweredCount() {
+    public int unansweredCount() {
         return unansweredCount;
     }
 

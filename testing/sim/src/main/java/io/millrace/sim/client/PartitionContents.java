@@ -1,4 +1,4 @@
-package io.millrace.sim.link;
+package io.millrace.sim.client;
 
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordBatch;
@@ -21,9 +21,9 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 ///
 /// @param batches all of them, with markers and aborted batches
 /// @param records the texts that the application gets, by offset, see [SiteClient#text]
-record PartitionContents(long startOffset, List<RecordBatch> batches, NavigableMap<Long, String> records) {
+public record PartitionContents(long startOffset, List<RecordBatch> batches, NavigableMap<Long, String> records) {
 
-    static Promise<Outcome<PartitionContents>> read(
+    public static Promise<Outcome<PartitionContents>> read(
             SiteClient client, String topic, int partition, IsolationLevel isolation) {
         return client.listOffset(topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP)
                 .flatMap(start -> {
@@ -45,7 +45,7 @@ record PartitionContents(long startOffset, List<RecordBatch> batches, NavigableM
         });
     }
 
-    long endOffset() {
+    public long endOffset() {
         return batches.isEmpty() ? startOffset : batches.getLast().endOffset();
     }
 
