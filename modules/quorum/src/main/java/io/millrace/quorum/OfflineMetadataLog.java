@@ -60,6 +60,11 @@ public final class OfflineMetadataLog {
         }
     }
 
+    /// The entry in term 1 with which a simulated log begins instead.
+    public static byte[] firstEntry(ClusterImage image) {
+        return new LogEntry(new EntryId(1, 1), EntryId.NONE, image.records()).encode();
+    }
+
     private void append(List<MetadataRecord> records) throws IOException, InterruptedException {
         var entry = new LogEntry(new EntryId(term, lastEntry.sequence() + 1), lastEntry, records);
         byte[] bytes = entry.encode();

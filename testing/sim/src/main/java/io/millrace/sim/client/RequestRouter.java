@@ -30,6 +30,8 @@ public final class RequestRouter {
 
     public record AnyNode() implements Target {}
 
+    public record Broker(int id) implements Target {}
+
     public record Leader(String topic, int partition) implements Target {}
 
     public record Coordinator(CoordinatorType type, String key) implements Target {}
@@ -93,6 +95,7 @@ public final class RequestRouter {
         if (address != null) return Promise.completed(Optional.of(address));
         return switch (target) {
             case AnyNode _ -> Promise.completed(Optional.of(client.randomNode()));
+            case Broker(int id) -> Promise.completed(Optional.of(client.node(id)));
             case Leader(var topic, var index) ->
                 lookUp(
                         new MetadataRequestData()

@@ -1,12 +1,16 @@
 package io.millrace.sim.client;
 
 import io.millrace.metadata.link.LinkCodec;
+import io.millrace.metadata.storage.StorageCodec;
 import io.millrace.model.Promise;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
 import io.millrace.sim.client.RequestRouter.AnyNode;
 import io.millrace.sim.client.RequestRouter.Leader;
 import io.millrace.wire.LinkField;
+import io.millrace.wire.StorageField;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,6 +51,18 @@ public record SiteAdmin(SiteClient client) {
                 0,
                 SiteAdmin::answerIn,
                 answer -> answer instanceof LinkAnswer.Failed failed
+                        ? failed.code().code()
+                        : Errors.NONE.code());
+    }
+
+    public Promise<Outcome<StorageAnswer>> storage(int node, StorageQuery query) {
+        return client.send(
+                new RequestRouter.Broker(node),
+                StorageField.add(StorageCodec.encode(query), new ListPartitionReassignmentsRequestData()),
+                0,
+                (ListPartitionReassignmentsResponseData response) ->
+                        StorageCodec.decodeAnswer(StorageField.find(response).orElseThrow()),
+                answer -> answer instanceof StorageAnswer.Failed failed
                         ? failed.code().code()
                         : Errors.NONE.code());
     }

@@ -85,7 +85,7 @@ final class ClusterNode {
     private final Host host;
     private final SplittableRandom random;
     private final NodeSettings settings;
-    private final SimVoterStorage voterStorage = new SimVoterStorage();
+    private SimVoterStorage voterStorage = new SimVoterStorage();
     private String savedPeerAddresses;
     private @Nullable RunningProcess runningProcess;
 
@@ -108,6 +108,14 @@ final class ClusterNode {
 
     Host host() {
         return host;
+    }
+
+    SimVoterStorage voterStorage() {
+        return voterStorage;
+    }
+
+    void setVoterStorage(SimVoterStorage voterStorage) {
+        this.voterStorage = voterStorage;
     }
 
     /// The running process, even if it is still starting; null if there is none.
@@ -408,7 +416,7 @@ final class ClusterNode {
             var store = settings.store();
             if (store == null) return null;
             objectStore = new SimObjectStore(store.bucket(), process);
-            return new TieringRuntime.Setup(objectStore, store.config(), 0);
+            return new TieringRuntime.Setup(objectStore, store.config(), store.generation());
         }
 
         /// Null without an object store, and before the broker has started.

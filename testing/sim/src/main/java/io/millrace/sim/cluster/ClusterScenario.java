@@ -46,7 +46,10 @@ public enum ClusterScenario {
     LINKS,
 
     /// A streams group processes the records, with standby and warm-up tasks.
-    STREAMS;
+    STREAMS,
+
+    /// Clusters come back from their object store after disasters, with stale disks and incomplete copies of it.
+    RESTORES;
 
     /// The name on the command line.
     public String option() {

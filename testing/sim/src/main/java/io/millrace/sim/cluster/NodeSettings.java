@@ -34,11 +34,17 @@ record NodeSettings(
     private static final Map<String, String> SHORT_LOCKS = Map.of("group.share.min.record.lock.duration.ms", "1000");
 
     /// The object store of a cluster, and how its nodes use it.
-    record Store(SimBucket bucket, TieringConfig config) {
+    ///
+    /// @param generation the number of recoveries of the quorum
+    record Store(SimBucket bucket, TieringConfig config, int generation) {
 
         /// With these server settings, all topics are tiered.
         static final Map<String, String> SETTINGS =
                 Map.of("object.store.url", "s3://simulated", "log.remote.storage.enable", "true");
+
+        Store(SimBucket bucket, TieringConfig config) {
+            this(bucket, config, 0);
+        }
     }
 
     /// Nodes with one disk and no object store.

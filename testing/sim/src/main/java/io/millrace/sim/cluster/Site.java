@@ -1,8 +1,10 @@
 package io.millrace.sim.cluster;
 
+import io.millrace.config.CoordinatorSettings;
 import io.millrace.config.DerivedDefaults.HostResources;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.node.partition.BrokerRuntime;
 import io.millrace.replica.Partition;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.sim.host.Host;
@@ -10,10 +12,13 @@ import io.millrace.sim.host.SimulationContext;
 import io.millrace.sim.store.SimBucket;
 import io.millrace.sim.workload.SimKafkaClient;
 import io.millrace.sim.workload.Timers;
+import io.millrace.tiering.TieringRuntime;
+import io.millrace.tiering.access.TieringConfig;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -44,6 +49,27 @@ public final class Site {
         var all = new TreeMap<>(spec.settings());
         all.putAll(settings);
         return new Site(simulation, size, loops, all, new NodeSettings.Store(new SimBucket(), spec.config()), random);
+    }
+
+    /// A site whose topics are tiered to a bucket that other sites may have used.
+    ///
+    /// @param generation the number of recoveries of its quorum
+    public static Site on(
+            SimBucket bucket,
+            TieringConfig config,
+            int generation,
+            SimulationContext simulation,
+            int size,
+            SplittableRandom random) {
+        var all = new TreeMap<>(TieringSpec.draw(random).settings());
+        all.put(CoordinatorSettings.TRANSACTION_PARTITIONS.name(), "2");
+        return new Site(
+                simulation,
+                size,
+                1 + random.nextInt(2),
+                all,
+                new NodeSettings.Store(bucket, config, generation),
+                random);
     }
 
     private Site(
@@ -85,6 +111,14 @@ public final class Site {
     /// @param id of a node, from 1
     public Host host(int id) {
         return nodes.get(id - 1).host();
+    }
+
+    /// The tiering of a node that is ready.
+    public TieringRuntime tiering(int id) {
+        return Optional.ofNullable(nodes.get(id - 1).runningProcess())
+                .map(ClusterNode.RunningProcess::brokerRuntime)
+                .map(BrokerRuntime::tiering)
+                .orElseThrow();
     }
 
     /// Starts a node, unless it runs.

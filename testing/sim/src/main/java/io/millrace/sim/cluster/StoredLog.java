@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What the committed manifest of a partition names, read directly from the bucket. Every object must be there,
 /// whole, and join the object before it without a gap or an overlap (O2).
-final class StoredLog {
+public final class StoredLog {
 
     private static final int ABORTED_TRANSACTION_BYTES = 32;
 
@@ -46,7 +46,7 @@ final class StoredLog {
 
     /// The batches of an object without its manifest. Between them are aborted transactions, which have a zero
     /// where a batch has its magic byte.
-    static List<RecordBatch> batchesOf(byte[] object) {
+    public static List<RecordBatch> batchesOf(byte[] object) {
         var batches = new ArrayList<RecordBatch>();
         for (int position = 0; position < object.length; ) {
             var batch = new RecordBatch(ByteBuffer.wrap(object), position);

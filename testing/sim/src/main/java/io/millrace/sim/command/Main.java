@@ -40,6 +40,7 @@ public final class Main {
                          replaced (disks), clients also write delayed records (delays), share groups process
                          the records (shares), naive workers process a queue with many features at once (queues),
                          a streams group with standby and warm-up tasks processes the records (streams),
+                         clusters come back from their object store after disasters (restores),
                          tombstones, producers, offsets and tokens expire within seconds (expiry), all topics are
                          tiered to an object store that fails and lies (tiering), or two clusters hand topics over by a
                          link, and back (links). With --seeds also several, separated by commas, or all.

@@ -5,6 +5,7 @@ import io.millrace.sim.cluster.ClusterScenario;
 import io.millrace.sim.cluster.ClusterSimulation;
 import io.millrace.sim.cluster.Simulation;
 import io.millrace.sim.link.LinkSimulation;
+import io.millrace.sim.restore.RestoreSimulation;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -90,9 +91,11 @@ public final class SeedSearch {
 
     /// @param trace receives a line for each event of interest; null for none
     static Simulation simulation(ClusterScenario scenario, long seed, @Nullable Consumer<String> trace) {
-        return scenario == ClusterScenario.LINKS
-                ? new LinkSimulation(seed, trace)
-                : new ClusterSimulation(scenario, seed, trace);
+        return switch (scenario) {
+            case LINKS -> new LinkSimulation(seed, trace);
+            case RESTORES -> new RestoreSimulation(seed, trace);
+            default -> new ClusterSimulation(scenario, seed, trace);
+        };
     }
 
     private static long hashOf(ClusterScenario scenario, long seed) {

@@ -1,5 +1,7 @@
 package io.millrace.sim.host;
 
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.quorum.OfflineMetadataLog;
 import io.millrace.quorum.SkippedTerms;
 import io.millrace.sim.InvariantViolation;
 import java.util.ArrayList;
@@ -44,6 +46,35 @@ public final class SimRaft {
         this.simulation = simulation;
         this.random = random;
         tick();
+    }
+
+    /// The committed entries at one moment. The state of each voter is in its [SimVoterStorage].
+    public static final class Snapshot {
+        private final List<RaftEntry> entries;
+        private final List<Integer> voters;
+        private final long term;
+
+        private Snapshot(List<RaftEntry> entries, List<Integer> voters, long term) {
+            this.entries = List.copyOf(entries);
+            this.voters = voters;
+            this.term = term;
+        }
+
+        /// A new log that has an image, and node 1 as its voter; see [SimVoterStorage#ofNewLog].
+        public static Snapshot of(ClusterImage image) {
+            return new Snapshot(List.of(RaftEntry.data(OfflineMetadataLog.firstEntry(image))), List.of(1), 1);
+        }
+    }
+
+    public Snapshot snapshot() {
+        return new Snapshot(committed, voters, term);
+    }
+
+    /// Before any node starts.
+    public void restore(Snapshot snapshot) {
+        committed.addAll(snapshot.entries);
+        voters = snapshot.voters;
+        term = snapshot.term;
     }
 
     /// The committed entry at `index`, from 1.

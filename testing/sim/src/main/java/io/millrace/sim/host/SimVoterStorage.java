@@ -24,6 +24,25 @@ public final class SimVoterStorage {
     private long snapshotIndex;
     private byte[] snapshot = new byte[0];
 
+    /// Of the voter of [SimRaft.Snapshot#of].
+    public static SimVoterStorage ofNewLog() {
+        var storage = new SimVoterStorage();
+        storage.hasLog = true;
+        storage.term = 1;
+        storage.endIndex = 1;
+        storage.voters = List.of(1);
+        return storage;
+    }
+
+    public SimVoterStorage copy() {
+        var copy = new SimVoterStorage();
+        copy.installSnapshot(this);
+        copy.hasLog = hasLog;
+        copy.term = term;
+        copy.endIndex = endIndex;
+        return copy;
+    }
+
     /// The latest term that this voter knows.
     long term() {
         return term;

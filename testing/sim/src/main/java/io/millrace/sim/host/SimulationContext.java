@@ -24,6 +24,7 @@ public final class SimulationContext {
     private final boolean hasReliableDisks;
     private final short firstProducerEpoch;
     private final int reserveBytes;
+    private String clusterId;
     private int producerCount;
     private final @Nullable Consumer<String> trace;
     private @Nullable LoopObserver observer;
@@ -45,6 +46,7 @@ public final class SimulationContext {
         this.eventQueue = eventQueue;
         this.wideArea = wideArea;
         this.site = wideArea.sites().size();
+        this.clusterId = site == 0 ? "sim" : "sim-" + siteName();
         this.trace = trace;
         this.hasReliablePower = random.nextInt(4) == 0;
         this.hasReliableDisks = random.nextBoolean();
@@ -73,7 +75,12 @@ public final class SimulationContext {
 
     /// The id of the cluster at this site.
     public String clusterId() {
-        return site == 0 ? "sim" : "sim-" + siteName();
+        return clusterId;
+    }
+
+    /// For a site that continues the cluster of another site. Before any node starts.
+    public void setClusterId(String clusterId) {
+        this.clusterId = clusterId;
     }
 
     public WideAreaNetwork wideArea() {

@@ -52,6 +52,16 @@ public final class SimBucket {
         objects.remove(key);
     }
 
+    /// Adds an object behind the back of the cluster, as the replication of a bucket does.
+    public void receive(String key, byte[] bytes) {
+        objects.put(key, bytes);
+    }
+
+    /// A copy of all objects.
+    public NavigableMap<String, byte[]> contents() {
+        return new TreeMap<>(objects);
+    }
+
     /// Whether a request that has timed out is still to take effect.
     public boolean hasLateRequests() {
         return lateRequests > 0;

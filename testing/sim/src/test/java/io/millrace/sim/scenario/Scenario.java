@@ -7,6 +7,7 @@ import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.cluster.ClusterScenario;
 import io.millrace.sim.cluster.ClusterSimulation;
 import io.millrace.sim.link.LinkSimulation;
+import io.millrace.sim.restore.RestoreSimulation;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -101,6 +102,12 @@ enum Scenario {
         @Override
         void run(long seed, @Nullable Consumer<String> trace) {
             new ClusterSimulation(ClusterScenario.TIERING, seed, trace).run();
+        }
+    },
+    RESTORES {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new RestoreSimulation(seed, trace).run();
         }
     },
     LINKS {
