@@ -36,6 +36,7 @@ final class Inventory {
     private Optional<StoredObjects.Contents> named = Optional.empty();
     private Set<ObjectId> missing = Set.of();
     private boolean hasUnknownRecords;
+    private boolean awaitsUpload;
 
     private Inventory(StoreAccess access, Leadership leadership, long endedIds) {
         this.access = access;
@@ -114,6 +115,7 @@ final class Inventory {
     private boolean hasRecordsOf(Manifest other, Partition partition) {
         long last = other.lastObject().offsets().end() - 1;
         if (last >= partition.logEndOffset()) return false;
+        awaitsUpload |= last >= remote.endOffset() && partition.tiers().isCopying();
         int epoch = named.isPresent() && last < remote.endOffset()
                 ? named.get().manifest().epochOf(last)
                 : partition.tiers().epochOf(last);
@@ -157,6 +159,11 @@ final class Inventory {
 
     boolean hasUnknownRecords() {
         return hasUnknownRecords;
+    }
+
+    /// Whether an earlier leader has stored records that this leader has yet to upload.
+    boolean awaitsUpload() {
+        return awaitsUpload;
     }
 
     /// What this cluster has replaced, or failed to commit. Holds only if it has no unknown records.

@@ -32,6 +32,7 @@ final class OrphanSweep {
 
     private static Promise<StoreResult<Boolean>> collect(
             WriteContext context, PartitionId partition, Inventory inventory) {
+        if (inventory.awaitsUpload()) return Promise.completed(StoreResult.of(false));
         return Retirements.expired(
                         context.access(),
                         ObjectKeys.prefix(partition),
