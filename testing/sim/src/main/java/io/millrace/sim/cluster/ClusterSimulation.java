@@ -178,16 +178,18 @@ public final class ClusterSimulation implements Simulation {
         invariantChecker.requestTableChecks();
         await("R18", "all compacted replicas are checked", recoveredByMs, invariantChecker::areTablesChecked);
         if (isBalanced()) await("L3", "all partitions have three copies", recoveredByMs, this::haveAllCopies);
-        if (tiering != null) awaitStore(tiering.checker(), recoveredByMs);
+        if (tiering != null) awaitStore(tiering, recoveredByMs);
         simulation.trace(() -> "the cluster has recovered, %d ms before the time limit"
                 .formatted(recoveredByMs - simulation.eventQueue().elapsedMs()));
     }
 
     /// Waits until the store has all records and no orphans. That is too costly to check after every event.
-    private void awaitStore(TieringChecker checker, long byMs) {
+    private void awaitStore(TieringRun run, long byMs) {
+        var checker = run.checker();
         for (var work = checker.unfinishedWork(); work.isPresent(); work = checker.unfinishedWork()) {
             if (simulation.eventQueue().elapsedMs() > byMs)
                 throw new InvariantViolation("O7", "not within the time limit: " + work.get());
+            run.discardLostRecords(nodes);
             runFor(STORE_POLL_MS);
         }
         checker.checkLossyReplicas();

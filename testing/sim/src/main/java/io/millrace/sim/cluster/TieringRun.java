@@ -1,14 +1,21 @@
 package io.millrace.sim.cluster;
 
 import io.millrace.config.LayeredServerConfig;
+import io.millrace.model.Promise;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
 import io.millrace.sim.host.SimulationContext;
 import io.millrace.sim.store.RandomStoreFaults;
 import io.millrace.sim.store.SimBucket;
+import io.millrace.sim.workload.LossyTopicWorkload;
 import io.millrace.sim.workload.TieredWorkloads;
 import io.millrace.sim.workload.Workload;
 import io.millrace.sim.workload.WorkloadContext;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 
 /// The part of a [ClusterSimulation] that only a run with an object store has: the bucket, its faults and checks.
@@ -20,6 +27,7 @@ final class TieringRun {
     private final SimBucket bucket = new SimBucket();
     private final RandomStoreFaults faults;
     private final TieringChecker checker;
+    private List<? extends Promise<?>> discards = List.of();
 
     TieringRun(
             TieringSpec spec,
@@ -64,6 +72,34 @@ final class TieringRun {
         if (staysDown) faults.stayDown();
         else faults.heal();
         return staysDown;
+    }
+
+    /// An unclean election can lose records that were uploaded, but not committed. They stay until they are discarded.
+    void discardLostRecords(List<ClusterNode> nodes) {
+        if (spec.mix() != TieredWorkloads.Mix.UNCLEAN_ELECTIONS
+                || bucket.keys(ObjectKeys.HOLDS).isEmpty()) return;
+        if (discards.stream().allMatch(Promise::isDone))
+            discards = discard(nodes, new StorageQuery.Discard(LossyTopicWorkload.TOPIC, false, false));
+    }
+
+    /// Sends the query to every event loop of the running nodes.
+    static List<Promise<List<StoreResult<StorageAnswer.Discarded>>>> discard(
+            List<ClusterNode> nodes, StorageQuery.Discard query) {
+        var results = new ArrayList<Promise<List<StoreResult<StorageAnswer.Discarded>>>>();
+        for (var node : nodes) {
+            var process = node.runningProcess();
+            var broker = process == null ? null : process.brokerRuntime();
+            if (broker == null) continue;
+            var tiering = Objects.requireNonNull(broker.tiering());
+            for (var shard : broker.shards().all()) {
+                var result = new Promise<List<StoreResult<StorageAnswer.Discarded>>>();
+                shard.loop()
+                        .execute(() ->
+                                Promise.allOf(tiering.of(shard).discard(query)).thenAccept(result::complete));
+                results.add(result);
+            }
+        }
+        return results;
     }
 
     void heal() {

@@ -36,6 +36,10 @@ public final class SimBucket {
         observers.add(observer);
     }
 
+    public void removeObserver(Observer observer) {
+        observers.remove(observer);
+    }
+
     /// The bytes of an object, without a request; null if there is none. The caller must not change them.
     public byte @Nullable [] peek(String key) {
         return objects.get(key);

@@ -65,6 +65,11 @@ final class TieredCluster {
     }
 
     TieredCluster(TieringConfig.Limits limits, Function<StoreRequest, StoreFault> faults) {
+        this(limits, Duration.ZERO, faults);
+    }
+
+    /// @param history see [TieringConfig#history]
+    TieredCluster(TieringConfig.Limits limits, Duration history, Function<StoreRequest, StoreFault> faults) {
         this.faults = faults;
         var settings = new TreeMap<>(NodeSettings.Store.SETTINGS);
         settings.putAll(Map.of("log.roll.ms", "300", "log.local.retention.ms", "0", "replica.lag.time.max.ms", "1500"));
@@ -72,7 +77,7 @@ final class TieredCluster {
         var config = new TieringConfig(
                 Duration.ofSeconds(2),
                 Duration.ofMillis(100),
-                Duration.ZERO,
+                history,
                 false,
                 limits,
                 new TieringConfig.Sizes(2 * CHUNK_BYTES, CHUNK_BYTES, 3));
@@ -227,6 +232,12 @@ final class TieredCluster {
         for (int waitedMs = 0; checker.unfinishedWork().isPresent() && waitedMs < WAIT_MS; waitedMs += 100) runFor(100);
         assertEquals(Optional.empty(), checker.unfinishedWork());
         checker.checkLossyReplicas();
+    }
+
+    /// For a test that loses records on purpose.
+    void stopChecks() {
+        nodes.simulation.setObserver(new InvariantChecker(nodes.nodes));
+        bucket.removeObserver(checker);
     }
 
     void runFor(int ms) {

@@ -1,0 +1,112 @@
+package io.millrace.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
+import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
+import io.millrace.sim.store.StoreFault;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.TieringConfig;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What keeps objects in the store after the cluster has retired them: a missing object, or a history of backups.
+class HeldDeletionTest {
+
+    private static final int HISTORY_MS = 8_000;
+
+    private static TieredCluster cluster(int historyMs) {
+        var cluster = new TieredCluster(
+                new TieringConfig.Limits(100_000, Long.MAX_VALUE, Long.MAX_VALUE),
+                Duration.ofMillis(historyMs),
+                _ -> StoreFault.NONE);
+        cluster.createColdTopic("orders", 3);
+        return cluster;
+    }
+
+    private static String firstLog(TieredCluster cluster) {
+        return cluster.bucket.keys(ObjectKeys.TOPICS).stream()
+                .filter(ObjectKeys.Kind.LOG::matches)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aMissingObjectStopsDeletionInAllTopicsUntilItIsBack() {
+        var cluster = cluster(0);
+        cluster.settle();
+        var key = firstLog(cluster);
+        var bytes = Objects.requireNonNull(cluster.bucket.peek(key));
+        cluster.createColdTopic("clicks", 3);
+        cluster.bucket.lose(key);
+        cluster.await(
+                "there is a hold", () -> !cluster.bucket.keys(ObjectKeys.HOLDS).isEmpty());
+
+        var before = cluster.objects();
+        cluster.client.deleteRecords("clicks", 3);
+        cluster.nodes.node(2).host().kill();
+        cluster.runFor(5_000);
+        assertEquals(before, cluster.objects());
+
+        cluster.nodes.node(2).start();
+        cluster.bucket.receive(key, bytes);
+        cluster.settle();
+        assertEquals(Set.of(), cluster.bucket.keys(ObjectKeys.HOLDS));
+    }
+
+    @Test
+    void theRecordsOfAMissingObjectAreGivenUpOnlyOnRequest() {
+        var cluster = cluster(0);
+        cluster.settle();
+        var lost =
+                cluster.objects().stream().filter(ObjectKeys.Kind.LOG::matches).toList();
+        cluster.write("orders", 2);
+        cluster.awaitCold("orders");
+        cluster.stopChecks();
+        lost.forEach(cluster.bucket::lose);
+        cluster.await(
+                "there is a hold", () -> !cluster.bucket.keys(ObjectKeys.HOLDS).isEmpty());
+
+        assertInstanceOf(StoreResult.Failed.class, discard(cluster, false));
+        assertEquals(StoreResult.of(new StorageAnswer.Discarded(1, 0, 0, lost.size())), discard(cluster, true));
+        cluster.await(
+                "the hold has ended",
+                () -> cluster.bucket.keys(ObjectKeys.HOLDS).isEmpty());
+        assertEquals(List.of(3L, 4L), cluster.client.readAll("orders", 0));
+    }
+
+    private static StoreResult<StorageAnswer.Discarded> discard(TieredCluster cluster, boolean includesMissing) {
+        var query = new StorageQuery.Discard("orders", false, includesMissing);
+        return cluster.client
+                .await(TieringRun.discard(List.of(cluster.nodes.node(2)), query).getFirst())
+                .getFirst();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void objectsStayForTheHistoryAlthoughNodesRestartMoreOften(boolean deletesTopic) {
+        var cluster = cluster(HISTORY_MS);
+        var before = cluster.objects();
+        long deletedMs = cluster.nodes.image().remoteLogs().clock().nowMs();
+        if (deletesTopic) cluster.submit(new DeleteTopics(List.of(new TopicRef.ByName("orders"))));
+        else cluster.client.deleteRecords("orders", 3);
+
+        for (int restarts = 0; restarts < 8 && !cluster.objects().isEmpty(); restarts++) {
+            cluster.runFor(HISTORY_MS / 2);
+            if (cluster.nodes.image().remoteLogs().clock().nowMs() < deletedMs + HISTORY_MS)
+                assertEquals(before, cluster.objects());
+            cluster.nodes.nodes.forEach(node -> node.host().kill());
+            cluster.nodes.nodes.forEach(ClusterNode::start);
+        }
+        assertEquals(Set.of(), cluster.objects());
+    }
+}

@@ -1,0 +1,51 @@
+package io.millrace.sim.scenario;
+
+import io.millrace.sim.scenario.Mutation.Operator.EmptyBody;
+import io.millrace.sim.scenario.Mutation.Operator.ReturnValue;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Mutations that the simulation of restores must detect.
+@Tag("nightly")
+class RestoreMutationTest {
+
+    static List<Mutation> mutations() {
+        return List.of(
+                new Mutation(
+                        "sweep the records of another history",
+                        "O10",
+                        "tiering.lead.Inventory",
+                        "hasRecordsOf",
+                        new ReturnValue(true),
+                        1),
+                new Mutation(
+                        "sweep although objects are missing",
+                        "O10",
+                        "tiering.lead.Inventory",
+                        "isComplete",
+                        new ReturnValue(true),
+                        1),
+                new Mutation(
+                        "forget what a restore has left over",
+                        "O10 L3",
+                        "tiering.read.Adoption",
+                        "excludes",
+                        new EmptyBody(),
+                        1),
+                new Mutation(
+                        "restore without checking the objects",
+                        "O11",
+                        "tiering.restore.IntactLogSearch",
+                        "isComplete",
+                        new ReturnValue(true),
+                        1));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutations")
+    void theSimulationDetects(Mutation mutation) throws ReflectiveOperationException {
+        MutationCheck.assertDetected(Scenario.RESTORES, mutation);
+    }
+}
