@@ -5,6 +5,7 @@ import io.millrace.config.DerivedDefaults.HostResources;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.node.partition.BrokerRuntime;
+import io.millrace.quorum.Quorum;
 import io.millrace.replica.Partition;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.sim.host.Host;
@@ -18,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -111,6 +113,11 @@ public final class Site {
     /// @param id of a node, from 1
     public Host host(int id) {
         return nodes.get(id - 1).host();
+    }
+
+    /// Of a node that runs.
+    public Quorum quorum(int id) {
+        return Objects.requireNonNull(nodes.get(id - 1).runningProcess()).quorum();
     }
 
     /// The tiering of a node that is ready.

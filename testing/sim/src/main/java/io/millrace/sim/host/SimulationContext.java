@@ -145,7 +145,7 @@ public final class SimulationContext {
     }
 
     /// Sets the observer of all event loops.
-    public void setObserver(LoopObserver observer) {
+    public void setObserver(@Nullable LoopObserver observer) {
         this.observer = observer;
     }
 

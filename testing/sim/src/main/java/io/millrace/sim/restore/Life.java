@@ -1,5 +1,7 @@
 package io.millrace.sim.restore;
 
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.RemoteLogs;
 import io.millrace.metadata.image.Topic;
@@ -77,13 +79,20 @@ final class Life {
     }
 
     /// Starts the first node alone, until it has written what is not in the metadata.
-    void startRestored(Backup backup) {
+    void startRestored(Backup backup, Runnable takeOver) {
         site.start(1);
         await("the first node is active", () -> site.isReady(1));
         var backups = site.tiering(1).backups();
         await(
                 "the restore is complete",
-                () -> call(backups.loop(), () -> backups.completeRestore(backup)) instanceof StoreResult.Success<?>);
+                () -> call(backups.loop(), () -> backups.restoreState(backup)) instanceof StoreResult.Success<?>);
+        takeOver.run();
+        await(
+                "the controller knows that",
+                () -> call(
+                                backups.loop(),
+                                () -> site.quorum(1).submit(new StoreCommand.CompleteRestore(), backups.loop()))
+                        instanceof ControllerResponse.Done);
         start();
     }
 

@@ -52,13 +52,12 @@ final class SimRestore {
                 .forEach((partition, log) -> life.site
                         .simulation()
                         .trace(() -> "restores %s: %s %s".formatted(partition, log.remote(), log.warnings())));
-        if (!isReadOnly) {
-            require(() -> plan.write(clusterId));
-            require(() -> stored.setOwner(clusterId));
-        }
+        if (!isReadOnly) require(() -> plan.write(clusterId));
         SiteSnapshot.withNewLog(RestoredMetadata.of(plan.backup().image(), clusterId, 1, isReadOnly), List.of())
                 .copyTo(life.site);
-        life.startRestored(plan.backup());
+        life.startRestored(plan.backup(), () -> {
+            if (!isReadOnly) require(() -> stored.setOwner(clusterId));
+        });
         return plan;
     }
 

@@ -236,7 +236,7 @@ final class TieredCluster {
 
     /// For a test that loses records on purpose.
     void stopChecks() {
-        nodes.simulation.setObserver(new InvariantChecker(nodes.nodes));
+        nodes.simulation.setObserver(null);
         bucket.removeObserver(checker);
     }
 
