@@ -44,6 +44,19 @@ public final class ObjectStoreSettings {
     public static final ConfigKey<String> SECRET_ACCESS_KEY =
             ConfigKey.ofPassword("object.store.secret.access.key").doc("The secret of object.store.access.key.id.");
 
+    public static final ConfigKey<String> PROXY = ConfigKey.ofPassword("object.store.proxy")
+            .doc("The HTTP proxy for the store, as http://USER:PASSWORD@HOST:PORT with optional credentials, or none."
+                    + " If it is not set: HTTPS_PROXY or HTTP_PROXY, by the scheme of the endpoint, and NO_PROXY.");
+
+    public static final ConfigKey<String> CA_FILE = ConfigKey.ofString("object.store.ca.file", "")
+            .doc(
+                    "A PEM file with the certificate authorities to trust for the store. If it is not set: those of Java.");
+
+    public static final ConfigKey<String> KMS_KEY_ID = ConfigKey.ofString("object.store.kms.key.id", "")
+            .allow(text -> text.matches("[!-~]*"), "the id, ARN or alias of a key")
+            .doc("The KMS key with which the store encrypts new objects (SSE-KMS). If it is not set: the default"
+                    + " encryption of the bucket.");
+
     public static final ConfigKey<Boolean> READ_ONLY = ConfigKey.ofBoolean("object.store.read.only", false)
             .doc("Whether the store belongs to another cluster, so that this node writes and deletes nothing there.");
 
@@ -88,6 +101,9 @@ public final class ObjectStoreSettings {
             PATH_STYLE,
             ACCESS_KEY_ID,
             SECRET_ACCESS_KEY,
+            PROXY,
+            CA_FILE,
+            KMS_KEY_ID,
             READ_ONLY,
             MAX_LOSS,
             CACHE_BYTES,

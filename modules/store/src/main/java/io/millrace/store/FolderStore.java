@@ -167,12 +167,17 @@ final class FolderStore implements BlockingStore {
 
     @Override
     public StoreResult<Listing> list(String prefix, String after, RequestProgress progress) throws IOException {
-        return ifMounted(() -> StoreResult.of(new FolderListing(root, after, progress).objects(prefix)));
+        return ifMounted(() -> ifStillMounted(new FolderListing(root, after, progress).objects(prefix)));
     }
 
     @Override
     public StoreResult<Listing> listFolders(String prefix, String after, RequestProgress progress) throws IOException {
-        return ifMounted(() -> StoreResult.of(new FolderListing(root, after, progress).folders(prefix)));
+        return ifMounted(() -> ifStillMounted(new FolderListing(root, after, progress).folders(prefix)));
+    }
+
+    /// A listing ends early if the folder is unmounted meanwhile.
+    private StoreResult<Listing> ifStillMounted(Listing page) throws IOException {
+        return ifMounted(() -> StoreResult.of(page));
     }
 
     @Override

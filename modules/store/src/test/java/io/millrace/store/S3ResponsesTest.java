@@ -125,6 +125,20 @@ class S3ResponsesTest {
         assertEquals(new Listing(List.of(new Listing.Entry("key", 3)), false), value(store.list("", "")));
     }
 
+    @Test
+    void aListingIsNotCutOffSilently() {
+        handler = exchange -> respond(exchange, 200, "<html><body>Please log in</body></html>");
+        assertFails(UNAVAILABLE, "not a listing", store.list("", ""));
+
+        var page = "<ListBucketResult><Contents><Key>p/key</Key><Size>3</Size></Contents>";
+        handler = exchange -> respond(exchange, 200, page);
+        assertFails(UNAVAILABLE, "has failed", store.list("", ""));
+
+        handler = exchange ->
+                respond(exchange, 200, page + "<NextContinuationToken>next</NextContinuationToken></ListBucketResult>");
+        assertTrue(value(store.list("", "")).hasMore());
+    }
+
     @ParameterizedTest
     @CsvSource({"verifies, crc", "ignores, md5", "refuses, md5"})
     void aLargeUploadHasAChecksumThatTheServerVerifies(String treatmentOfCrc, String expected) {

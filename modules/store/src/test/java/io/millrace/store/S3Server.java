@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,8 +22,12 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.SdkHttpConfigurationOption;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.http.apache5.ProxyConfiguration;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.utils.AttributeMap;
 
 /// An S3 server in a process of its own on the loopback address, with the bucket [#BUCKET]. It can be killed, and
 /// started again with its objects and its port.
@@ -38,6 +43,9 @@ public final class S3Server implements AutoCloseable {
     public static final String BUCKET = "records";
     public static final String ACCESS_KEY_ID = "key-of-the-tests";
     public static final String SECRET = "secret-of-the-tests";
+
+    /// Only MinIO has it.
+    static final String KMS_KEY = "kms-key-of-the-tests";
 
     /// For nodes: the AWS SDK finds no credentials, settings or instance of the machine that runs the tests.
     public static final Map<String, String> ENVIRONMENT = Map.of(
@@ -107,6 +115,8 @@ public final class S3Server implements AutoCloseable {
                             SECRET,
                             "MINIO_REGION",
                             "us-east-1",
+                            "MINIO_KMS_SECRET_KEY",
+                            KMS_KEY + ":" + Base64.getEncoder().encodeToString(new byte[32]),
                             "MINIO_UPDATE",
                             "off",
                             "MINIO_BROWSER",
@@ -194,14 +204,7 @@ public final class S3Server implements AutoCloseable {
 
     private void awaitBucket(Process started, Path log) throws IOException {
         long deadlineNs = System.nanoTime() + START_TIMEOUT.toNanos();
-        try (var client = S3Client.builder()
-                .endpointOverride(URI.create(endpoint()))
-                .region(Region.US_EAST_1)
-                .forcePathStyle(true)
-                .credentialsProvider(() -> AwsBasicCredentials.create(ACCESS_KEY_ID, SECRET))
-                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
-                .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry()))
-                .build()) {
+        try (var client = client()) {
             while (true) {
                 try {
                     if (client.listBuckets().buckets().isEmpty())
@@ -218,8 +221,36 @@ public final class S3Server implements AutoCloseable {
         }
     }
 
+    /// For the requests that nodes never send.
+    S3Client client() {
+        return S3Client.builder()
+                .httpClient(Apache5HttpClient.builder()
+                        .proxyConfiguration(ProxyConfiguration.builder()
+                                .useEnvironmentVariableValues(false)
+                                .build())
+                        .buildWithDefaults(AttributeMap.builder()
+                                .put(SdkHttpConfigurationOption.TRUST_ALL_CERTIFICATES, hasTls())
+                                .build()))
+                .endpointOverride(URI.create(endpoint()))
+                .region(Region.US_EAST_1)
+                .forcePathStyle(true)
+                .credentialsProvider(() -> AwsBasicCredentials.create(ACCESS_KEY_ID, SECRET))
+                .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+                .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry()))
+                .build();
+    }
+
+    /// MinIO uses TLS if this folder has `public.crt` and `private.key`.
+    Path certificates() {
+        return directory.resolve(".minio/certs");
+    }
+
+    private boolean hasTls() {
+        return Files.exists(certificates().resolve("public.crt"));
+    }
+
     public String endpoint() {
-        return "http://127.0.0.1:" + port;
+        return (hasTls() ? "https" : "http") + "://127.0.0.1:" + port;
     }
 
     /// For `--object-store`. The prefix must not be `ready`.

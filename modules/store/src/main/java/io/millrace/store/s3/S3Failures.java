@@ -5,11 +5,13 @@ import io.millrace.store.BodyStream;
 import io.millrace.store.StoreFailure;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.HttpURLConnection;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
@@ -38,6 +40,7 @@ final class S3Failures {
     }
 
     private static final int MAX_QUOTED_CHARS = 300;
+    private static final Pattern KMS_ERROR = Pattern.compile("\\b(KMS\\b|kms:)");
     private static final String KEY_SETTINGS = "object.store.access.key.id and object.store.secret.access.key";
 
     /// Variables that choose a source of credentials. If one is set, it matters why that source has failed.
@@ -104,6 +107,13 @@ final class S3Failures {
 
     private StoreFailure ofStatus(AwsServiceException e, Action action, String response, AwsCredentials credentials) {
         int status = e.statusCode();
+        if (status == HttpURLConnection.HTTP_PROXY_AUTH)
+            return refused(
+                    "the proxy needs a valid user and password: set object.store.proxy=http://USER:PASSWORD@HOST:PORT");
+        if (KMS_ERROR.matcher(response).find() && !response.contains("Throttling"))
+            return refused(
+                    "the KMS key cannot be used: check object.store.kms.key.id, and allow kms:GenerateDataKey and kms:Decrypt ("
+                            + response + ")");
         if (status == HttpStatusCode.FORBIDDEN)
             return refused("access is denied: allow %s on %s (%s)".formatted(action.rights, bucket, response));
         if (status == HttpStatusCode.MOVED_PERMANENTLY) return wrongRegion(e, response, credentials);
@@ -134,8 +144,8 @@ final class S3Failures {
                 unavailable("%s cannot be reached (%s): check that it runs, and object.store.endpoint"
                         .formatted(settings.service(), reason));
             case SSLHandshakeException _, SSLPeerUnverifiedException _ ->
-                unavailable(("TLS with %s has failed (%s): if it has a certificate of its own, add"
-                                + " -Djavax.net.ssl.trustStore=FILE to MILLRACE_JVM_OPTS")
+                unavailable(("TLS with %s has failed (%s): if a private authority has issued its certificate,"
+                                + " set object.store.ca.file")
                         .formatted(settings.service(), reason));
             default -> unavailable("a request to %s has failed (%s)".formatted(settings.service(), reason));
         };

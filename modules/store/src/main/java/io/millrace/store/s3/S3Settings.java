@@ -19,18 +19,42 @@ import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
 /// Where the service is and who asks it: from the node's settings, or else from where the AWS tools look.
 ///
 /// @param endpoint null for Amazon S3
-record S3Settings(@Nullable URI endpoint, Region region, boolean isPathStyle, AwsCredentialsProvider credentials) {
+/// @param proxy    null for none, or for that of Java's system properties
+/// @param caFile   empty to trust what Java trusts
+record S3Settings(
+        @Nullable URI endpoint,
+        Region region,
+        boolean isPathStyle,
+        AwsCredentialsProvider credentials,
+        @Nullable HttpProxy proxy,
+        String caFile) {
 
     /// Only for Amazon S3, and only if nothing else names a region, this asks the EC2 instance for it.
     ///
-    /// @throws IllegalArgumentException if the environment has an invalid endpoint
-    static S3Settings of(ConfigValues settings) {
+    /// @throws IllegalArgumentException if the environment has an invalid endpoint or proxy
+    static S3Settings of(String bucket, ConfigValues settings) {
         var endpoint = endpoint(settings);
+        var region = region(settings, endpoint.isEmpty());
+        boolean isPathStyle = settings.get(ObjectStoreSettings.PATH_STYLE).orElse(endpoint.isPresent());
+        var service = endpoint.orElseGet(() -> URI.create("https://s3." + region + ".amazonaws.com"));
+        var proxy = HttpProxy.choose(
+                isPathStyle ? service : withBucket(service, bucket),
+                settings.get(ObjectStoreSettings.PROXY),
+                System.getenv());
         return new S3Settings(
                 endpoint.orElse(null),
-                region(settings, endpoint.isEmpty()),
-                settings.get(ObjectStoreSettings.PATH_STYLE).orElse(endpoint.isPresent()),
-                credentials(settings));
+                region,
+                isPathStyle,
+                credentials(settings),
+                proxy.orElse(null),
+                settings.get(ObjectStoreSettings.CA_FILE));
+    }
+
+    /// The bucket stays in the path if it makes no valid host name, as with an IP address.
+    private static URI withBucket(URI service, String bucket) {
+        if (service.getAuthority().startsWith("[")) return service;
+        var named = URI.create(service.getScheme() + "://" + bucket + "." + service.getAuthority());
+        return named.getHost() == null ? service : named;
     }
 
     private static Optional<URI> endpoint(ConfigValues settings) {
@@ -79,6 +103,7 @@ record S3Settings(@Nullable URI endpoint, Region region, boolean isPathStyle, Aw
 
     /// The service, for messages.
     String service() {
-        return endpoint == null ? "Amazon S3 in " + region : endpoint.toString();
+        return (endpoint == null ? "Amazon S3 in " + region : endpoint)
+                + (proxy == null ? "" : " through the proxy " + proxy);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.store.s3;
 
 import io.millrace.config.ConfigValues;
+import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.ObjectStoreUrl;
 import io.millrace.store.BlockingStore;
 import io.millrace.store.Listing;
@@ -44,11 +45,11 @@ public final class S3Store implements BlockingStore {
     /// @param values see [ObjectStoreSettings]
     /// @throws RuntimeException if the AWS settings of the environment are invalid
     public S3Store(ObjectStoreUrl.Bucket bucket, ConfigValues values) {
-        var settings = S3Settings.of(values);
+        var settings = S3Settings.of(bucket.name(), values);
         this.bucket = bucket;
         this.credentials = settings.credentials();
         this.sdk = new SdkClient(settings);
-        this.uploads = new S3Uploads(bucket);
+        this.uploads = new S3Uploads(bucket, values.get(ObjectStoreSettings.KMS_KEY_ID));
         this.failures = new S3Failures(bucket, settings);
     }
 
@@ -172,12 +173,25 @@ public final class S3Store implements BlockingStore {
                         .filter(entry -> entry.key().compareTo(after) > 0)
                         .sorted(Comparator.comparing(Listing.Entry::key))
                         .toList();
-                boolean hasMore = Objects.requireNonNullElse(page.isTruncated(), false);
+                // the SDK takes any document for an empty listing, such as the page of a proxy
+                if (entries.isEmpty() && page.isTruncated() == null && page.name() == null)
+                    return StoreResult.failed(
+                            StoreFailure.Kind.UNAVAILABLE,
+                            "the response is not a listing: check object.store.endpoint and the proxy");
+                boolean hasMore = hasMore(page);
                 if (!entries.isEmpty() || !hasMore) return StoreResult.of(new Listing(entries, hasMore));
+                if (page.nextContinuationToken() == null) break;
                 request.continuationToken(page.nextContinuationToken());
             }
             return StoreResult.failed(StoreFailure.Kind.INVALID, "the listing does not end");
         });
+    }
+
+    private static boolean hasMore(ListObjectsV2Response page) {
+        return Objects.requireNonNullElse(
+                page.isTruncated(),
+                page.nextContinuationToken() != null
+                        || page.contents().size() + page.commonPrefixes().size() >= ObjectStore.MAX_LISTED);
     }
 
     @Override

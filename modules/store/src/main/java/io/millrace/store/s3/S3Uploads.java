@@ -21,6 +21,7 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.ServerSideEncryption;
 
 /// Stores objects with a checksum that the service verifies. Thread-safe.
 ///
@@ -36,12 +37,15 @@ final class S3Uploads {
     private static final String PROBE_KEY = "checks/checksum";
 
     private final ObjectStoreUrl.Bucket bucket;
+    private final String kmsKeyId;
 
     /// Null until a probe has had a result. Shared by the threads of uploads; several may probe at once.
     private volatile @Nullable Boolean isCrcVerified;
 
-    S3Uploads(ObjectStoreUrl.Bucket bucket) {
+    /// @param kmsKeyId empty for the default encryption of the bucket
+    S3Uploads(ObjectStoreUrl.Bucket bucket, String kmsKeyId) {
         this.bucket = bucket;
+        this.kmsKeyId = kmsKeyId;
     }
 
     void put(S3Client client, String key, ObjectBody body, RequestProgress progress) throws IOException {
@@ -55,7 +59,10 @@ final class S3Uploads {
     }
 
     private PutObjectRequest.Builder request(String key) {
-        return PutObjectRequest.builder().bucket(bucket.name()).key(bucket.prefix() + key);
+        var request = PutObjectRequest.builder().bucket(bucket.name()).key(bucket.prefix() + key);
+        return kmsKeyId.isEmpty()
+                ? request
+                : request.serverSideEncryption(ServerSideEncryption.AWS_KMS).ssekmsKeyId(kmsKeyId);
     }
 
     private boolean isCrcVerified(S3Client client) {

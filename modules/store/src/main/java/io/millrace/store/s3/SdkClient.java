@@ -2,8 +2,15 @@ package io.millrace.store.s3;
 
 import io.millrace.store.RequestProgress;
 import java.io.IOException;
-import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -44,14 +51,13 @@ final class SdkClient implements AutoCloseable {
     private final S3Client client;
 
     SdkClient(S3Settings settings) {
-        this.http = Apache5HttpClient.builder()
-                .maxConnections(MAX_CONNECTIONS)
+        var builder = Apache5HttpClient.builder();
+        if (!settings.caFile().isEmpty()) builder.tlsTrustManagersProvider(() -> trust(settings.caFile()));
+        this.http = builder.maxConnections(MAX_CONNECTIONS)
                 .connectionTimeout(CONNECT_TIMEOUT)
                 .socketTimeout(READ_TIMEOUT)
                 .connectionMaxIdleTime(MAX_IDLE_TIME)
-                .proxyConfiguration(ProxyConfiguration.builder()
-                        .useEnvironmentVariableValues(!isLoopback(settings.endpoint()))
-                        .build())
+                .proxyConfiguration(configurationOf(settings.proxy()))
                 .build();
         this.client = S3Client.builder()
                 .httpClient(new AbortingHttpClient())
@@ -68,8 +74,30 @@ final class SdkClient implements AutoCloseable {
                 .build();
     }
 
-    private static boolean isLoopback(@Nullable URI endpoint) {
-        return endpoint != null && String.valueOf(endpoint.getHost()).matches("localhost|127\\.[0-9.]+|\\[::1]");
+    /// The SDK must not read the variables: it takes HTTP_PROXY for https, and knows no domains in NO_PROXY.
+    private static ProxyConfiguration configurationOf(@Nullable HttpProxy proxy) {
+        var builder = ProxyConfiguration.builder().useEnvironmentVariableValues(false);
+        if (proxy == null) return builder.build();
+        if (!proxy.user().isEmpty()) builder.username(proxy.user()).password(proxy.password());
+        return builder.useSystemPropertyValues(false).endpoint(proxy.address()).build();
+    }
+
+    private static TrustManager[] trust(String caFile) {
+        try (var pem = Files.newInputStream(Path.of(caFile))) {
+            var authorities = KeyStore.getInstance(KeyStore.getDefaultType());
+            authorities.load(null, null);
+            for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(pem))
+                authorities.setCertificateEntry("ca" + authorities.size(), certificate);
+            if (authorities.size() == 0) throw new CertificateException("it is empty");
+            var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(authorities);
+            return factory.getTrustManagers();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalArgumentException(
+                    "object.store.ca.file must name a readable file with PEM certificates, but is %s (%s)"
+                            .formatted(caFile, e),
+                    e);
+        }
     }
 
     /// Runs `call` on this thread. If the request is abandoned, its connection is closed.

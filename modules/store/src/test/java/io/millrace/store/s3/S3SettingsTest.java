@@ -13,8 +13,8 @@ class S3SettingsTest {
     @Test
     void anEndpointGetsTheBucketInThePathUnlessThatIsTurnedOff() {
         var settings = ConfigValues.of(S3Server.settingsFor("http://127.0.0.1"));
-        assertTrue(S3Settings.of(settings).isPathStyle());
-        assertFalse(S3Settings.of(settings.overriddenBy(Map.of("object.store.path.style", "false")))
+        assertTrue(S3Settings.of("records", settings).isPathStyle());
+        assertFalse(S3Settings.of("records", settings.overriddenBy(Map.of("object.store.path.style", "false")))
                 .isPathStyle());
     }
 }
