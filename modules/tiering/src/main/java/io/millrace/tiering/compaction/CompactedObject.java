@@ -98,6 +98,11 @@ final class CompactedObject {
         });
     }
 
+    /// See [RemoteObject.Times].
+    long firstAppendMs() {
+        return sources.getFirst().times().firstAppendMs();
+    }
+
     long recordBytes() {
         return builder.recordBytes();
     }

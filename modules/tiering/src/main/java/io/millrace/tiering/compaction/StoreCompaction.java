@@ -40,6 +40,9 @@ public final class StoreCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCompaction.class);
     private static final int MAX_DOWNLOAD_ATTEMPTS = 6;
 
+    /// A merged object covers at most this part of the retention.
+    private static final int OBJECTS_PER_RETENTION = 10;
+
     private final WriteContext context;
     private final StoreAccess access;
     private final Leadership leadership;
@@ -166,13 +169,19 @@ public final class StoreCompaction {
             passedEnd = object.offsets().end();
             if (passedEnd > cleanedEnd) addDirty(object);
             if (object.isLost()) return StoreResult.then(finishOutput(), _ -> change.append(object));
-            boolean fits = output == null
-                    || output.recordBytes() == 0
-                    || output.recordBytes() + object.recordBytes()
-                            <= access.config().sizes().objectBytes();
-            return StoreResult.then(fits ? Steps.done() : finishOutput(), _ -> clean(object, cleaner));
+            return StoreResult.then(fitsOutput(object) ? Steps.done() : finishOutput(), _ -> clean(object, cleaner));
         });
         return StoreResult.then(cleaned, _ -> finishOutput());
+    }
+
+    /// An object expires as a whole, with its newest record. So without limits, each merge would renew old records.
+    private boolean fitsOutput(RemoteObject object) {
+        if (output == null || output.recordBytes() == 0) return true;
+        long bytes = output.recordBytes() + object.recordBytes();
+        long spanMs = object.times().lastAppendMs() - output.firstAppendMs();
+        boolean delaysExpiry = (config.retentionMs() >= 0 && spanMs > config.retentionMs() / OBJECTS_PER_RETENTION)
+                || (config.retentionBytes() >= 0 && bytes > config.retentionBytes() / OBJECTS_PER_RETENTION);
+        return bytes <= access.config().sizes().objectBytes() && !(config.deletesOldSegments() && delaysExpiry);
     }
 
     private Promise<StoreResult<Boolean>> clean(RemoteObject object, BatchCleaner cleaner) {

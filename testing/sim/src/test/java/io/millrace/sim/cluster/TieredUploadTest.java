@@ -222,6 +222,19 @@ class TieredUploadTest {
     }
 
     @Test
+    void compactionDoesNotRenewOldRecords() {
+        cluster.createTopic(TOPIC, "cleanup.policy=compact,delete", "retention.ms=3000", "min.cleanable.dirty.ratio=0");
+        cluster.write(TOPIC, 1);
+
+        for (int i = 0; i < 6; i++) {
+            cluster.runFor(1_000);
+            cluster.write(TOPIC, new BatchBuilder(), "busy");
+        }
+
+        assertTrue(cluster.remote(TOPIC).startOffset() > 0);
+    }
+
+    @Test
     void aNewLeaderStartsWhereRetentionHasLeftOff() {
         cluster.createColdTopic(TOPIC, 40, "retention.bytes=2000");
         cluster.await("retention deletes", () -> cluster.remote(TOPIC).startOffset() > 0);
