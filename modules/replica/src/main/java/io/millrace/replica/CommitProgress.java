@@ -43,7 +43,13 @@ final class CommitProgress {
         if (leader != null) {
             if (role.leadership().isUnconfirmed()) return;
             if (leader.hasFollowers() && !replication.mayAcknowledge(partition)) return;
-            highWatermark.raise(durableEnd, leader.committedEnd(durableEnd));
+            long committedEnd = leader.committedEnd(durableEnd);
+            // what earlier leaders have uploaded is committed, however few replicas are in sync now
+            if (!hasReachedEpochStart())
+                committedEnd = Math.max(
+                        committedEnd,
+                        Math.min(durableEnd, partition.tiers().remote().endOffset()));
+            highWatermark.raise(durableEnd, committedEnd);
         } else if (follower != null) {
             highWatermark.raise(durableEnd, follower.visibleEnd());
         }
