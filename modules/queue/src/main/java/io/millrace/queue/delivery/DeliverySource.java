@@ -6,24 +6,27 @@ import io.millrace.metadata.image.TopicView;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// A partition as one share group reads it. Belongs to the loop of the partition.
 final class DeliverySource {
     private final SharePartition key;
-    private final Partition partition;
+
     private final DeliveryLoop loop;
     private final VisibleRecords visible;
 
     /// What the group consumes; null if that is the topic itself.
     private final @Nullable TopicView view;
 
+    private Partition partition;
+
     DeliverySource(SharePartition key, Partition partition, DeliveryLoop loop) {
         this.key = key;
         this.partition = partition;
         this.loop = loop;
         this.view = loop.shard().image().view(key.topicId()).orElse(null);
-        var slices = new SliceReader(shard(), partition, this::settings, context());
+        var slices = new SliceReader(this);
         this.visible = new VisibleRecords(this, slices);
     }
 
@@ -32,7 +35,26 @@ final class DeliverySource {
     }
 
     Partition partition() {
+        if (isReopening())
+            partition = Objects.requireNonNullElse(
+                    shard().partitionIfOpen(partition.topicId(), key.partition()), partition);
         return partition;
+    }
+
+    /// Whether this node leads the partition in this epoch, and has all records that it had when the epoch began.
+    boolean isLedIn(int leaderEpoch) {
+        if (partition().isLeader()) return partition.state().leaderEpoch() == leaderEpoch;
+        return isReopening()
+                && shard().image()
+                        .partition(partition.id())
+                        .filter(state -> state.leaderEpoch() == leaderEpoch)
+                        .isPresent();
+    }
+
+    /// A read-only cluster opens a partition again whenever it has grown. Its records are in the object store, so the
+    /// locks on them stay valid.
+    boolean isReopening() {
+        return partition.isOffline() && shard().image().remoteLogs().followed().contains(partition.topicId());
     }
 
     Shard shard() {
@@ -78,7 +100,9 @@ final class DeliverySource {
 
     /// One past the last offset that the group may get.
     long endOffset() {
-        return settings().isReadCommitted() ? partition.lastStableOffset() : partition.highWatermark();
+        return settings().isReadCommitted()
+                ? partition().lastStableOffset()
+                : partition().highWatermark();
     }
 
     /// Whether many offsets may have no record for the group.

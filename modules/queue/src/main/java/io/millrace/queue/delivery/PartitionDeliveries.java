@@ -127,15 +127,13 @@ final class PartitionDeliveries {
 
     /// Applies what a member did with records. Completes with NONE when it is stored, or with Kafka's error.
     Promise<Errors> acknowledge(SharePartition key, ShareSession session, List<Acknowledgement> acknowledgements) {
-        var partition = partitionIfOpen(key);
-        if (partition == null || !partition.isLeader()) return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
         var delivery = deliveries.get(key);
-        if (delivery == null)
-            return Promise.completed(
-                    session.lease() == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_RECORD_STATE);
-        return delivery.isCurrent()
-                ? delivery.acknowledge(session, acknowledgements)
-                : Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+        if (delivery != null && delivery.isCurrent()) return delivery.acknowledge(session, acknowledgements);
+        var partition = partitionIfOpen(key);
+        if (delivery != null || partition == null || !partition.isLeader())
+            return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+        return Promise.completed(
+                session.lease() == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_RECORD_STATE);
     }
 
     /// Counts the unfinished records of a group. Empty if this node does not lead the partition, or cannot read

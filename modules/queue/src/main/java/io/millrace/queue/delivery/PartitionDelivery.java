@@ -78,11 +78,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
 
     /// Whether this node still leads the partition as it did at the beginning, so that the state is the newest.
     boolean isCurrent() {
-        var partition = source.partition();
-        return refusal == Errors.NONE
-                && !source.isDeleted()
-                && partition.isLeader()
-                && partition.leaderEpoch().orElse(-1) == leaderEpoch;
+        return refusal == Errors.NONE && !source.isDeleted() && source.isLedIn(leaderEpoch);
     }
 
     /// Whether nobody uses it, and everything is stored.
@@ -200,7 +196,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     }
 
     private void onPartitionChanged() {
-        if (isCurrent()) notifyNext();
+        if (isCurrent() && !source.isReopening()) notifyNext();
         else waiting.notifyEach();
     }
 

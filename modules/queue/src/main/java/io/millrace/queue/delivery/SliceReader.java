@@ -3,11 +3,9 @@ package io.millrace.queue.delivery;
 import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
 import io.millrace.replica.LoadOutcome;
-import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
-import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Reads batches of a partition for a share group. What is not in memory is loaded by a file thread, if possible before
@@ -29,26 +27,23 @@ final class SliceReader {
         record Missing(AcquireResult result) implements Result {}
     }
 
+    private final DeliverySource source;
     private final Shard shard;
-    private final Partition partition;
-    private final Supplier<DeliverySettings> settings;
     private final DeliveryContext context;
     private final RecordSize recordSize = new RecordSize();
 
     /// Completes when what comes next is loaded; complete if nothing is being loaded.
     private Promise<Boolean> readAhead = Promise.completed(true);
 
-    /// @param settings the current ones
-    SliceReader(Shard shard, Partition partition, Supplier<DeliverySettings> settings, DeliveryContext context) {
-        this.shard = shard;
-        this.partition = partition;
-        this.settings = settings;
-        this.context = context;
+    SliceReader(DeliverySource source) {
+        this.source = source;
+        this.shard = source.shard();
+        this.context = source.context();
     }
 
     /// How the records of the partition are read for the group.
     ReadContext reader() {
-        return new ReadContext.Consumer(-1, -1, false, settings.get().isReadCommitted());
+        return new ReadContext.Consumer(-1, -1, false, source.settings().isReadCommitted());
     }
 
     /// The size of the records, which limits how much is loaded for a request.
@@ -67,7 +62,7 @@ final class SliceReader {
     }
 
     private Promise<Result> read(ReadContext reader, long offset, int maxBytes, int lookups) {
-        return switch (partition.read(reader, offset, maxBytes, true)) {
+        return switch (source.partition().read(reader, offset, maxBytes, true)) {
             case ReadResult.Cold(var lookup)
             when !readAhead.isDone() -> {
                 lookup.release();
@@ -90,7 +85,7 @@ final class SliceReader {
             load.release();
             return retryLater();
         }
-        return context.coldReads().load(shard, partition, load).flatMap(outcome -> switch (outcome) {
+        return context.coldReads().load(shard, source.partition(), load).flatMap(outcome -> switch (outcome) {
             case LoadOutcome.Loaded() -> read(reader, offset, maxBytes, lookups + 1);
             case LoadOutcome.Later() -> retryLater();
             case LoadOutcome.Failed(var refusal) -> missing(refusal.code());
@@ -103,7 +98,8 @@ final class SliceReader {
 
     /// Records may be deleted while they are loaded. The next read begins after them: clients of share groups know no
     /// error for that.
-    private static Promise<Result> missing(Errors code) {
+    private Promise<Result> missing(Errors code) {
+        if (source.isReopening()) return retryLater();
         return switch (code) {
             case OFFSET_NOT_AVAILABLE -> Promise.completed(new Result.Missing(AcquireResult.NOTHING));
             case OFFSET_OUT_OF_RANGE -> retryLater();
@@ -116,7 +112,7 @@ final class SliceReader {
     /// @param offset where the next read begins
     void readAhead(long offset, int maxBytes) {
         if (!readAhead.isDone()) return;
-        var records = partition.reader();
+        var records = source.partition().reader();
         records.nextColdLookup(reader(), offset, maxBytes)
                 .flatMap(lookup -> context.coldReads().load(shard, lookup))
                 .ifPresent(loading -> readAhead = loading.map(loaded -> {

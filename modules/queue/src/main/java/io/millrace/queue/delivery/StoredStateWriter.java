@@ -6,7 +6,6 @@ import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore.Change;
-import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,7 @@ final class StoredStateWriter {
     private final int leaderEpoch;
     private final int stateEpoch;
     private final InFlightRecords records;
-    private final Partition partition;
+    private final DeliverySource source;
 
     /// See [Progress#skippedEnd].
     private long skippedEnd;
@@ -58,7 +57,7 @@ final class StoredStateWriter {
 
     StoredStateWriter(DeliverySource source, int leaderEpoch, StoredStateReader.Result.Found state, Listener listener) {
         this.key = source.key();
-        this.partition = source.partition();
+        this.source = source;
         this.skippedEnd = state.skippedEnd();
         this.leaderEpoch = leaderEpoch;
         this.stateEpoch = state.epoch();
@@ -79,7 +78,7 @@ final class StoredStateWriter {
 
     /// Stores what has changed, if anything; nobody waits for it.
     void storeChanges() {
-        boolean areSkippedGone = skippedEnd > 0 && partition.logStartOffset() >= skippedEnd;
+        boolean areSkippedGone = skippedEnd > 0 && source.partition().logStartOffset() >= skippedEnd;
         if (records.hasChanges() || areSkippedGone) schedule();
     }
 
@@ -105,7 +104,7 @@ final class StoredStateWriter {
 
     private Change takeChange() {
         var changes = records.takeChanges(context.now());
-        if (partition.logStartOffset() >= skippedEnd) skippedEnd = 0;
+        if (source.partition().logStartOffset() >= skippedEnd) skippedEnd = 0;
         boolean isBatches = records.isStoredAsBatches();
         return new Change(
                 stateEpoch,

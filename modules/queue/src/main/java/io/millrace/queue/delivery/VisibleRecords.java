@@ -4,7 +4,6 @@ import io.millrace.log.read.LogSlice;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.model.record.RecordBatch;
-import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.Shard;
 import io.millrace.replica.view.FilteredRead;
@@ -101,7 +100,7 @@ final class VisibleRecords {
     }
 
     private final Shard shard;
-    private final Partition partition;
+    private final DeliverySource source;
     private final SliceReader slices;
     private final @Nullable HeaderFilter filter;
     private final DeliveryContext context;
@@ -109,7 +108,7 @@ final class VisibleRecords {
 
     VisibleRecords(DeliverySource source, SliceReader slices) {
         this.shard = source.shard();
-        this.partition = source.partition();
+        this.source = source;
         this.slices = slices;
         this.filter = source.filter();
         this.context = source.context();
@@ -138,7 +137,7 @@ final class VisibleRecords {
                 case SliceReader.Result.Found(var slice) -> Promise.completed(new InFile(slice));
             });
         var selected = new FilteredRead(filter, offset);
-        PartitionViews.of(partition).onRead(selected);
+        PartitionViews.of(source.partition()).onRead(selected);
         var limit = new FilteredRead.Limit(maxBytes, true);
         return select(new ViewRead(selected), offset, limit, 1);
     }
@@ -158,7 +157,7 @@ final class VisibleRecords {
                         : redriven.read(first, limit.maxBytes());
             }
             case SliceReader.Result.Found(var slice) ->
-                view.add(shard, partition, slice, limit, context.coldReads(), () -> {})
+                view.add(shard, source.partition(), slice, limit, context.coldReads(), () -> {})
                         .map(adding -> adding.flatMap(code -> {
                             if (code != Errors.NONE) {
                                 selected.release();
@@ -209,6 +208,6 @@ final class VisibleRecords {
 
     /// Whether there is certainly nothing for the group between these offsets.
     boolean isNothingBetween(long offset, long end) {
-        return filter != null && PartitionViews.of(partition).endOfUnselected(filter, offset) >= end;
+        return filter != null && PartitionViews.of(source.partition()).endOfUnselected(filter, offset) >= end;
     }
 }

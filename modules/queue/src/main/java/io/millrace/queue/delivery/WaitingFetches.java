@@ -2,6 +2,7 @@ package io.millrace.queue.delivery;
 
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
+import io.millrace.replica.Partition;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// The fetches that wait for a partition of a share group. Belongs to the loop of the partition.
 final class WaitingFetches {
@@ -25,7 +27,9 @@ final class WaitingFetches {
     /// Wait until the state is read, or the read of another member is done.
     private final Map<Promise<Boolean>, Loop.Timer> turns = new LinkedHashMap<>();
 
-    private boolean isListening;
+    /// The partition that has `partitionListener`.
+    private @Nullable Partition observed;
+
     private boolean isGivingTurns;
 
     /// @param onPartitionChanged runs while fetches wait, when there are new records or another leader
@@ -49,13 +53,13 @@ final class WaitingFetches {
     }
 
     private void listen() {
-        if (isListening || waiting.isEmpty()) return;
-        isListening = true;
-        source.partition().addListener(source.visible().reader(), partitionListener);
+        if (observed == source.partition() || waiting.isEmpty()) return;
+        observed = source.partition();
+        observed.addListener(source.visible().reader(), partitionListener);
     }
 
     private void onChanged() {
-        isListening = false;
+        observed = null;
         onPartitionChanged.run();
         listen();
     }
