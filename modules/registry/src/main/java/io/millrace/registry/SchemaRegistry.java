@@ -17,6 +17,7 @@ import io.millrace.registry.schema.SchemaId;
 import io.millrace.registry.state.OtherKeys;
 import io.millrace.registry.state.RecentSchemas;
 import io.millrace.registry.state.RecordCodec;
+import io.millrace.registry.state.RegistryRecord;
 import io.millrace.registry.state.RegistryRules;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.SchemaVersion;
@@ -25,6 +26,7 @@ import io.millrace.registry.state.SubjectName;
 import io.millrace.registry.state.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A schema registry, whose state is what the records of the topic `_schemas` say.
 ///
@@ -45,6 +47,7 @@ public final class SchemaRegistry {
     private final String version;
     private final RegistryState state;
     private final RegistryRules rules;
+    private final SchemaWork work;
     private OtherKeys otherKeys;
 
     /// An empty registry.
@@ -61,6 +64,7 @@ public final class SchemaRegistry {
         this.version = version;
         this.state = state;
         this.otherKeys = otherKeys;
+        this.work = work;
         rules = new RegistryRules(state, work);
     }
 
@@ -85,7 +89,32 @@ public final class SchemaRegistry {
     /// @param access what the sender may do
     public RegistryReply handle(RegistryRequest request, RegistryAccess access) {
         var reply = new RegistryApi(rules, clusterId, version).handle(request, access);
-        return reply.withRecords(otherKeys.addDeletions(reply.records()));
+        if (reply.records().isEmpty()) return reply;
+        var after = state.copy();
+        reply.records().forEach(change -> after.apply(RecordCodec.decode(change)));
+        return prepend(after.endangeredIds(), reply.withRecords(otherKeys.addDeletions(reply.records())));
+    }
+
+    /// Like [#handle], for a topic that may have lost records: new schemas skip the ids that those may have had.
+    ///
+    /// @param history differs after each loss
+    /// @param seconds the time, on a clock that all clusters share
+    public RegistryReply handleAfterLoss(RegistryRequest request, RegistryAccess access, String history, int seconds) {
+        var gap = state.nextIdGap(history, seconds).stream().toList();
+        var skipped = copy(work);
+        gap.forEach(skipped.state::apply);
+        var reply = skipped.handle(request, access);
+        return reply.records().isEmpty() ? reply : prepend(gap, reply);
+    }
+
+    private static RegistryReply prepend(List<? extends RegistryRecord> changes, RegistryReply reply) {
+        return reply.withRecords(Stream.concat(changes.stream().map(RecordCodec::encode), reply.records().stream())
+                .toList());
+    }
+
+    /// Whether any schema has ever got an id.
+    public boolean hasUsedIds() {
+        return state.hasUsedIds();
     }
 
     /// About how much memory the schemas and settings take.

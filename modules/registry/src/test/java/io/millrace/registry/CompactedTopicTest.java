@@ -3,6 +3,7 @@ package io.millrace.registry;
 import static io.millrace.registry.RegistryClient.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.registry.rest.RegistryRequest;
 import io.millrace.registry.state.TopicRecord;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,33 @@ class CompactedTopicTest {
             assertEquals(expected, describe(RegistryClient.startingWith(client.topic)), "seed " + seed);
             assertEquals(expected, describe(RegistryClient.startingWith(compact(client.topic))), "seed " + seed);
         }
+    }
+
+    @Test
+    void theIdOfADeletedSchemaOutlastsCompaction() {
+        for (var context : List.of("", ":.c:")) {
+            var client = new RegistryClient();
+            client.register(context + "kept", SCHEMAS.get(0));
+            client.register(context + "deleted", SCHEMAS.get(1));
+            client.send("DELETE", "/subjects/" + context + "deleted", "");
+            client.send("DELETE", "/subjects/" + context + "deleted?permanent=true", "");
+
+            assertEquals(
+                    3, RegistryClient.startingWith(compact(client.topic)).register(context + "new", SCHEMAS.get(2)));
+        }
+    }
+
+    @Test
+    void aLaterRestoreOfTheSameTopicSkipsFurther() {
+        var client = new RegistryClient();
+        client.register("a", SCHEMAS.get(0));
+        var request =
+                new RegistryRequest("POST", "/subjects/b/versions", "", "application/json", request(SCHEMAS.get(1)));
+
+        var first = client.registry.handleAfterLoss(request, client.access, "first", 100);
+        var second = client.registry.handleAfterLoss(request, client.access, "second", 160);
+
+        assertEquals(RegistryClient.number(first, "id") + 60, RegistryClient.number(second, "id"));
     }
 
     private static void sendAny(RegistryClient client, Random random) {

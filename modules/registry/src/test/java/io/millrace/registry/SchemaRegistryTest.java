@@ -12,6 +12,8 @@ import io.millrace.registry.rest.RegistryRequest;
 import io.millrace.registry.schema.DecodedRecord.Decoded;
 import io.millrace.registry.schema.DecodedRecord.Mismatch;
 import io.millrace.registry.schema.EncodedRecord.Encoded;
+import io.millrace.registry.state.RecordCodec;
+import io.millrace.registry.state.RegistryRecord;
 import io.millrace.registry.state.TopicRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -382,10 +384,11 @@ class SchemaRegistryTest {
         assertEquals(2, deleted.records().size());
         assertEquals("[1]", client.get("/subjects/a/versions?deleted=true"));
         assertEquals(
-                1,
+                List.of(
+                        RecordCodec.encode(new RegistryRecord.HighestId(".", 7)),
+                        RecordCodec.encode(new RegistryRecord.SchemaChange("a", 1, null))),
                 client.send("DELETE", "/subjects/a/versions/1?permanent=true", "")
-                        .records()
-                        .size());
+                        .records());
         assertEquals("[]", client.get("/subjects?deleted=true"));
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
+import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.registry.SchemaAnswer;
@@ -205,7 +206,7 @@ public final class SchemaStore {
                     return new Decided(previous.reply().withoutRecords(), read.id(), read.position());
                 current = snapshotOf(read);
             }
-            var reply = threads.call(() -> current.registry().handle(request, access));
+            var reply = threads.call(() -> answer(current.registry(), request, access));
             boolean isCertain = current.problem().isEmpty() || isCertainWithoutTopic(reply);
             boolean isLate = System.nanoTime() - deadlineNs >= 0;
             if (!isCertain && isLate)
@@ -216,6 +217,13 @@ public final class SchemaStore {
             if (isCertain || isLate) return new Decided(reply, current.topic(), current.position());
             Thread.sleep(RETRY);
         }
+    }
+
+    private RegistryReply answer(SchemaRegistry registry, RegistryRequest request, RegistryAccess access) {
+        int seconds = SkippedEpochs.clockSeconds(System.currentTimeMillis());
+        return SchemaLoss.history(node.image(), registry.hasUsedIds())
+                .map(history -> registry.handleAfterLoss(request, access, history, seconds))
+                .orElseGet(() -> registry.handle(request, access));
     }
 
     /// Whether a reply is right although the topic cannot be read now. What the registry has is still true, but

@@ -113,7 +113,10 @@ final class SchemaTopic {
     }
 
     private String readToEnd(Topic topic) throws IOException, InterruptedException {
-        int epoch = topic.partitions().getFirst().leaderEpoch();
+        var state = topic.partitions().getFirst();
+        // Other records may have taken the offsets of those that were read.
+        if (leaderEpoch >= 0 && state.verification().uncleanEpoch() > leaderEpoch) restart(topic.id());
+        int epoch = state.leaderEpoch();
         // At first a new leader may not know all that is committed. It tells its end when it does.
         long end = epoch == leaderEpoch
                 ? 0

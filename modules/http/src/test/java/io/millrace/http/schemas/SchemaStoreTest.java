@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.http.schemas.SchemasInMemory.Fault;
+import io.millrace.model.link.MirrorState;
 import io.millrace.registry.SchemaRegistry;
 import io.millrace.registry.rest.RegistryAccess;
 import io.millrace.registry.rest.RegistryReply;
@@ -59,6 +60,44 @@ class SchemaStoreTest {
         topic.compact();
 
         assertEquals("[\"b\"]", send(second, "GET", "/subjects", "").body());
+    }
+
+    @Test
+    void theIdsOfLostSchemasAreSkippedOnceForEachLossInAllContexts() throws InterruptedException {
+        register(first, "a", "A");
+        int lost = newId(first, ":.c:lost");
+        for (var name : List.of("b", "c")) {
+            topic.loseLastRecord();
+
+            int next = newId(second, ":.c:" + name);
+
+            assertTrue(next > lost + 1_000, next + " after " + lost);
+            assertEquals(
+                    404, send(first, "GET", "/subjects/:.c:lost/versions", "").status());
+            lost = newId(first, ":.c:lost");
+            assertEquals(next + 1, lost);
+        }
+    }
+
+    @Test
+    void idsAreSkippedIfTheBackupHadNoSchemaYet() throws InterruptedException {
+        topic.restoreOtherTopic();
+
+        assertTrue(newId(first, "a") > 1_000);
+    }
+
+    @Test
+    void aFailoverSkipsIdsAndAPromotionDoesNot() throws InterruptedException {
+        register(first, "a", "A");
+
+        topic.detach(MirrorState.PROMOTED);
+        assertEquals(2, newId(first, "b"));
+        topic.detach(MirrorState.FAILED_OVER);
+        assertTrue(newId(first, "c") > 1_000);
+    }
+
+    private static int newId(SchemaStore node, String subject) throws InterruptedException {
+        return Integer.parseInt(idIn(register(node, subject, subject.replaceAll("\\W", ""))));
     }
 
     @Test

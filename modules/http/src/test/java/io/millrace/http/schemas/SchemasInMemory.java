@@ -4,14 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.TestSession;
 import io.millrace.client.UnansweredException;
+import io.millrace.metadata.controller.RecoveredMetadata;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
+import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.link.MirrorState;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -85,6 +90,27 @@ final class SchemasInMemory extends TestSession implements SchemaAppends {
         canBeRead = false;
         var partition = PartitionState.ofReplicas(List.of(1)).withLeader(PartitionState.NO_LEADER);
         change(new PartitionChanged(TOPIC, 0, partition));
+    }
+
+    /// An unclean election.
+    synchronized void loseLastRecord() {
+        log.removeLast();
+        var state = image().topic(TOPIC).orElseThrow().partitions().getFirst();
+        change(new PartitionChanged(TOPIC, 0, state.nextEpoch().asUnclean(ClusterLevel.NEWEST)));
+    }
+
+    /// Adds a topic as a restore leaves it.
+    void restoreOtherTopic() {
+        var id = new Uuid(2, 2);
+        change(
+                new TopicCreated(id, "orders"),
+                new PartitionCreated(
+                        id, 0, PartitionState.ofReplicas(List.of(1)).inEpoch(RecoveredMetadata.EPOCH_GAP)));
+    }
+
+    void detach(MirrorState state) {
+        var origin = new Mirror.Origin(SchemaTopic.NAME, new Uuid(3, 3), List.of("source"));
+        change(new MetadataRecord.MirrorSet(TOPIC, new Mirror(new Uuid(4, 4), origin, state, "")));
     }
 
     synchronized void compact() {

@@ -10,6 +10,8 @@ import io.millrace.registry.state.RegistryRecord.AssociationChange;
 import io.millrace.registry.state.RegistryRecord.ConfigChange;
 import io.millrace.registry.state.RegistryRecord.ContextChange;
 import io.millrace.registry.state.RegistryRecord.DeletedVersionsClearance;
+import io.millrace.registry.state.RegistryRecord.HighestId;
+import io.millrace.registry.state.RegistryRecord.IdGap;
 import io.millrace.registry.state.RegistryRecord.Ignored;
 import io.millrace.registry.state.RegistryRecord.ModeChange;
 import io.millrace.registry.state.RegistryRecord.SchemaChange;
@@ -44,6 +46,9 @@ public final class RecordCodec {
             case AssociationChange(var key, var _) -> key;
             case SubjectDeletion(var subject, var _) -> printKey(key("DELETE_SUBJECT", subject), 0);
             case DeletedVersionsClearance(var scope) -> printKey(key("CLEAR_SUBJECT", scope), 0);
+            case HighestId(var context, var _) ->
+                printKey(key("NOOP", "").put("ids", "highest").put("context", context), 0);
+            case IdGap _ -> printKey(key("NOOP", "").put("ids", "gap"), 0);
             case Ignored _ -> throw withoutEffect();
         };
     }
@@ -66,6 +71,9 @@ public final class RecordCodec {
             case SubjectDeletion(var subject, var lastVersion) ->
                 print(value(subject).put("version", lastVersion));
             case DeletedVersionsClearance(var scope) -> print(value(scope));
+            case HighestId(var _, int id) -> print(value("").put("id", id));
+            case IdGap(int end, var history, int seconds) ->
+                print(value("").put("end", end).put("history", history).put("seconds", seconds));
             case Ignored _ -> throw withoutEffect();
         };
     }
@@ -146,8 +154,17 @@ public final class RecordCodec {
             case "DELETE_SUBJECT" ->
                 value == null ? new Ignored("") : new SubjectDeletion(subject, number(value, "version"));
             case "CLEAR_SUBJECT" -> value == null ? new Ignored("") : new DeletedVersionsClearance(subject);
-            case "NOOP" -> new Ignored("");
+            case "NOOP" -> value == null ? new Ignored("") : decodeIds(key, value);
             default -> new Ignored("records of the type " + type + " are not supported");
+        };
+    }
+
+    /// Only Millrace has these records. They have the type that other readers of the topic skip.
+    private static RegistryRecord decodeIds(JsonObject key, JsonObject value) {
+        return switch (text(key, "ids")) {
+            case "highest" -> new HighestId(required(key, "context"), number(value, "id"));
+            case "gap" -> new IdGap(number(value, "end"), required(value, "history"), number(value, "seconds"));
+            default -> new Ignored("");
         };
     }
 

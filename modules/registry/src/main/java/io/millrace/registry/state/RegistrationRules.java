@@ -142,7 +142,7 @@ public final class RegistrationRules {
         }
         var ids = state.ids(subject);
         Integer known = ids.idOf(content);
-        int id = request.id() >= 0 ? request.id() : known != null ? known : ids.next();
+        int id = request.id() >= 0 ? request.id() : known != null ? known : state.nextId(subject);
         if (!ids.isFreeFor(id, content)) {
             return new Refused<>(RegistryError.OPERATION_NOT_PERMITTED, "The id " + id + " belongs to another schema.");
         }

@@ -33,6 +33,18 @@ public sealed interface RegistryRecord {
     /// All deleted versions are forgotten in the subject, context or everything that `scope` names.
     record DeletedVersionsClearance(String scope) implements RegistryRecord {}
 
+    /// The highest id that a context has given out. It outlasts the compaction of the version that had this id.
+    record HighestId(String context, int id) implements RegistryRecord {}
+
+    /// In all contexts, new schemas get ids from `end` on, because lost records may have had lower ids.
+    ///
+    /// @param history names the state of the topic for which the ids were skipped
+    /// @param seconds when that was, on a clock that all clusters share
+    record IdGap(int end, String history, int seconds) implements RegistryRecord {
+
+        static final IdGap NONE = new IdGap(1, "", 0);
+    }
+
     /// A record that changes nothing here.
     ///
     /// @param problem what is wrong with it; empty if nothing is

@@ -4,6 +4,8 @@ import io.millrace.registry.state.RegistryRecord.AssociationChange;
 import io.millrace.registry.state.RegistryRecord.ConfigChange;
 import io.millrace.registry.state.RegistryRecord.ContextChange;
 import io.millrace.registry.state.RegistryRecord.DeletedVersionsClearance;
+import io.millrace.registry.state.RegistryRecord.HighestId;
+import io.millrace.registry.state.RegistryRecord.IdGap;
 import io.millrace.registry.state.RegistryRecord.Ignored;
 import io.millrace.registry.state.RegistryRecord.ModeChange;
 import io.millrace.registry.state.RegistryRecord.SchemaChange;
@@ -13,6 +15,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +36,7 @@ public final class RegistryState {
     private PersistentMap<String, RegistryConfig> configs = PersistentMap.empty();
     private PersistentMap<String, RegistryMode> modes = PersistentMap.empty();
     private PersistentMap<String, Association> associations = PersistentMap.empty();
+    private UsedIds usedIds = UsedIds.NONE;
     private long sizeBytes;
 
     /// The same state, which later records do not change. It takes no time, because both share their contents.
@@ -43,6 +48,7 @@ public final class RegistryState {
         copy.configs = configs;
         copy.modes = modes;
         copy.associations = associations;
+        copy.usedIds = usedIds;
         copy.sizeBytes = sizeBytes;
         return copy;
     }
@@ -74,6 +80,8 @@ public final class RegistryState {
                 versionsWithin(scope).stream()
                         .filter(SchemaVersion::isDeleted)
                         .forEach(schema -> remove(schema.subject(), schema.version()));
+            case HighestId highest -> usedIds = usedIds.with(highest);
+            case IdGap gap -> usedIds = usedIds.with(gap);
             case Ignored(var problem) -> {
                 return problem;
             }
@@ -86,6 +94,7 @@ public final class RegistryState {
         subjects = subjects.with(schema.subject(), versions(schema.subject()).with(schema.version(), schema));
         idsByContext = idsByContext.with(
                 contextOf(schema.subject()), ids(schema.subject()).with(schema));
+        usedIds = usedIds.with(contextOf(schema.subject()), schema.id());
         sizeBytes += schema.sizeBytes();
     }
 
@@ -231,7 +240,30 @@ public final class RegistryState {
 
     /// The highest id of the context of `subject`; 0 if there is none.
     public int highestId(String subject) {
-        return ids(subject).next() - 1;
+        return usedIds.highest(contextOf(subject));
+    }
+
+    /// The id of the next new schema in the context of `subject`.
+    int nextId(String subject) {
+        return usedIds.next(contextOf(subject));
+    }
+
+    /// Whether any schema has ever got an id.
+    public boolean hasUsedIds() {
+        return !usedIds.highest().isEmpty();
+    }
+
+    /// The records without which compaction would free ids.
+    public List<HighestId> endangeredIds() {
+        return usedIds.unstored()
+                .filter(highest -> !Objects.requireNonNullElse(idsByContext.get(highest.context()), SchemaIds.NONE)
+                        .isInUse(highest.id()))
+                .toList();
+    }
+
+    /// See [UsedIds#nextGap].
+    public Optional<IdGap> nextIdGap(String history, int seconds) {
+        return usedIds.nextGap(history, seconds);
     }
 
     /// The versions whose schemas refer to some versions of a subject.

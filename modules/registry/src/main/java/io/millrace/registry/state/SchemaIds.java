@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// The schema ids of one context. Immutable.
 final class SchemaIds {
 
-    static final SchemaIds NONE = new SchemaIds(PersistentMap.empty(), PersistentMap.empty(), 0);
+    static final SchemaIds NONE = new SchemaIds(PersistentMap.empty(), PersistentMap.empty());
 
     /// A version of a subject, without its contents.
     ///
@@ -41,13 +41,9 @@ final class SchemaIds {
     /// By the [SchemaGuid]. Mostly one each.
     private final PersistentMap<String, List<KnownContent>> contents;
 
-    private final int highest;
-
-    private SchemaIds(
-            PersistentMap<Integer, Usage> usages, PersistentMap<String, List<KnownContent>> contents, int highest) {
+    private SchemaIds(PersistentMap<Integer, Usage> usages, PersistentMap<String, List<KnownContent>> contents) {
         this.usages = usages;
         this.contents = contents;
-        this.highest = highest;
     }
 
     /// Whether a stored version with this id and text fits to the others. Other registries do not compare more.
@@ -75,7 +71,7 @@ final class SchemaIds {
                         usage.text,
                         usage.contents.contains(content) ? usage.contents : plus(usage.contents, content),
                         usage.versions.with(key, key));
-        return new SchemaIds(usages.with(schema.id(), changed), withContent(schema), Math.max(highest, schema.id()));
+        return new SchemaIds(usages.with(schema.id(), changed), withContent(schema));
     }
 
     private PersistentMap<String, List<KnownContent>> withContent(SchemaVersion schema) {
@@ -101,15 +97,14 @@ final class SchemaIds {
         if (usage == null) return this;
         var versions = usage.versions.without(VersionKey.of(schema));
         if (!versions.isEmpty())
-            return new SchemaIds(
-                    usages.with(schema.id(), new Usage(usage.text, usage.contents, versions)), contents, highest);
+            return new SchemaIds(usages.with(schema.id(), new Usage(usage.text, usage.contents, versions)), contents);
         var remaining = contents;
         for (var content : usage.contents) {
             String guid = content.guid();
             var others = without(remaining.get(guid), new KnownContent(content, schema.id()));
             remaining = others.isEmpty() ? remaining.without(guid) : remaining.with(guid, others);
         }
-        return new SchemaIds(usages.without(schema.id()), remaining, highest);
+        return new SchemaIds(usages.without(schema.id()), remaining);
     }
 
     /// Null if no version has exactly these contents.
@@ -129,9 +124,8 @@ final class SchemaIds {
                 : known.reversed().stream().map(KnownContent::id).toList();
     }
 
-    /// Ids are never used again, as long as the record with the highest one has not been removed by compaction.
-    int next() {
-        return highest + 1;
+    boolean isInUse(int id) {
+        return usages.get(id) != null;
     }
 
     /// The versions with this id, also deleted ones, by subject and version.
