@@ -20,6 +20,7 @@ import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.record.ProducerIdRanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,8 @@ import java.util.Optional;
 /// Computes the metadata with which a new cluster begins, from the image in a backup of a lost one.
 ///
 /// The lost cluster may have decided more than its backup has, and its clients may still run. Invariant: the new
-/// cluster uses no producer id or epoch that the lost one has used. So each skips the gap of [RecoveredMetadata].
+/// cluster uses no producer id or epoch that the lost one has used. So epochs skip the gap of
+/// [RecoveredMetadata], and producer ids come from the range of the new cluster.
 public final class RestoredMetadata {
 
     private final String clusterId;
@@ -51,8 +53,7 @@ public final class RestoredMetadata {
         var restored = new RestoredMetadata(clusterId, node, isReadOnly);
         var records = new ArrayList<MetadataRecord>();
         for (var record : backup.records()) restored.convert(record).ifPresent(records::add);
-        records.add(new ProducerIdsAllocated(
-                node, backup.properties().nextProducerId() + RecoveredMetadata.PRODUCER_ID_GAP));
+        records.add(new ProducerIdsAllocated(node, restored.firstProducerId(backup)));
         records.add(new RestoringSet(true));
         backup.links()
                 .all()
@@ -64,12 +65,26 @@ public final class RestoredMetadata {
         return ClusterImage.EMPTY.after(records, 0);
     }
 
+    /// A gap alone would give the same ids to two restores of one backup. Ids of the shared range move to the range
+    /// of the new cluster with their first block.
+    private long firstProducerId(ClusterImage backup) {
+        long next = backup.properties().nextProducerId();
+        long own = ProducerIdRanges.firstId(clusterId);
+        return ProducerIdRanges.isShared(next) || own == ProducerIdRanges.firstId(backup.clusterId())
+                ? next + RecoveredMetadata.PRODUCER_ID_GAP
+                : own;
+    }
+
     /// Empty for what describes the nodes of the lost cluster, or their disks.
     private Optional<MetadataRecord> convert(MetadataRecord record) {
         return switch (record) {
             case ClusterCreated _ -> Optional.of(new ClusterCreated(clusterId));
-            case NodeRegistered _, NodeRemoved _, NodeIdAllocated _, VotersChanged _, DiskQuotaExceeded _ ->
-                Optional.empty();
+            case NodeRegistered _,
+                    NodeRemoved _,
+                    NodeIdAllocated _,
+                    ProducerIdsAllocated _,
+                    VotersChanged _,
+                    DiskQuotaExceeded _ -> Optional.empty();
             case PartitionCreated(var topic, int index, var state) ->
                 Optional.of(new PartitionCreated(topic, index, onOneNode(state, node)));
             case RemoteLogSet(var partition, var log) -> Optional.of(new RemoteLogSet(partition, withVersionGap(log)));

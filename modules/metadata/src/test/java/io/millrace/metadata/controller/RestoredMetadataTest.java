@@ -14,6 +14,7 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.PartitionId;
+import io.millrace.model.record.ProducerIdRanges;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,6 +69,16 @@ class RestoredMetadataTest {
         assertTrue(((ProducerIds) cluster.execute(new AllocateProducerIds(1))).first()
                 >= producers.first() + producers.count());
         assertTrue(cluster.state("orders").leaderEpoch() > lost.state("orders").leaderEpoch());
+    }
+
+    @Test
+    void eachRestoreOfABackupHasItsOwnRangeOfProducerIds() {
+        lost.execute(new AllocateProducerIds(2));
+
+        for (var id : List.of("first", "second"))
+            assertEquals(
+                    ProducerIdRanges.firstId(id),
+                    RestoredMetadata.of(lost.image(), id, 1, false).properties().nextProducerId());
     }
 
     @Test
