@@ -93,15 +93,21 @@ final class LinkCreation {
         // or an administrator could have the stored password sent to a server of their own
         if (isMoved && request.config() == null && !config.value().equals(SourceConfig.NONE))
             return Answers.invalid("another address needs the credentials again: add --source-config FILE");
-        var checked = isMoved || request.config() != null
-                ? plan(link.with(spec, link.source()), config.value())
-                : Promise.<LinkAnswer>completed(new LinkAnswer.Done());
-        return checked.flatMap(answer -> answer instanceof LinkAnswer.Failed
-                ? Promise.completed(answer)
-                : Answers.after(
-                        cluster.submit(new LinkCommand.AlterLink(
-                                link.id(), spec, sources.secrets().seal(config.value(), link.id(), cluster.newId()))),
-                        whenDone));
+        var command = new LinkCommand.AlterLink(
+                link.id(), spec, sources.secrets().seal(config.value(), link.id(), cluster.newId()));
+        Supplier<Promise<LinkAnswer>> store = () -> Answers.after(cluster.submit(command), whenDone);
+        return isMoved || request.config() != null
+                ? withCheckedSource(link.with(spec, link.source()), config.value(), store)
+                : store.get();
+    }
+
+    private Promise<LinkAnswer> withCheckedSource(Link link, SourceConfig config, Supplier<Promise<LinkAnswer>> next) {
+        var restored = new RestoredSources(cluster, sources);
+        return restored.identify(link, config)
+                .flatMap(clusterId -> plan(link.with(link.spec(), new Link.Source(clusterId, "")), config)
+                        .flatMap(answer -> answer instanceof LinkAnswer.Failed
+                                ? Promise.completed(answer)
+                                : restored.adopt(link, clusterId, next)));
     }
 
     private Promise<LinkAnswer> plan(Link link, SourceConfig config) {

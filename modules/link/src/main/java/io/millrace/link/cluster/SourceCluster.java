@@ -93,7 +93,8 @@ public final class SourceCluster implements Brokers {
         if (!metadata.clusterId().matches("[!-~]{1,100}")) return Replies.failed(asked + " names no valid cluster id");
         if (!clusterId.isEmpty() && !clusterId.equals(metadata.clusterId()))
             return Replies.failed(
-                    "%s belongs to cluster %s, not to the source %s".formatted(asked, metadata.clusterId(), clusterId));
+                    "%s belongs to cluster %s, not to the source %s; if it was restored from the source, `millrace link resume` goes on with it"
+                            .formatted(asked, metadata.clusterId(), clusterId));
         if (response.brokers().isEmpty() || response.brokers().size() > MAX_BROKERS)
             return Replies.failed(
                     "%s names %d brokers".formatted(asked, response.brokers().size()));

@@ -104,7 +104,8 @@ public final class LinkStatuses {
                         "delayed records are not copied: " + trouble.reason(),
                         trouble.remedy().isEmpty()
                                 ? ""
-                                : "`millrace topic delete %s` copies them anew".formatted(log.name())));
+                                : "`millrace topic delete %s` copies them anew, and gives up those that the source has lost"
+                                        .formatted(log.name())));
     }
 
     private LinkStatus.State state(List<MirrorState> mirrors) {

@@ -6,6 +6,7 @@ import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.Reply;
 import io.millrace.log.EpochEnd;
+import io.millrace.metadata.controller.RecoveredMetadata;
 import io.millrace.model.Promise;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,8 @@ final class LogComparison {
         this.mirror = mirror;
         this.last = last;
         this.end = mirror.partition().logEndOffset();
-        this.lastEpoch = mirror.log().lastEpoch();
+        var remote = mirror.partition().tiers().remote().objects();
+        this.lastEpoch = Math.max(mirror.log().lastEpoch(), remote == null ? -1 : remote.lastEpoch());
     }
 
     Promise<Reply<Verdict>> run() {
@@ -75,10 +77,17 @@ final class LogComparison {
 
     /// The epoch of a filler says nothing about the source.
     private Promise<Reply<EpochEnd>> endOfLastEpoch() {
-        boolean isOfSource = last != null ? lastEpoch >= 0 : lastEpoch > 0;
+        var tiers = mirror.partition().tiers();
+        boolean endsInStore = tiers.remote().hasRecords() && tiers.localStartOffset() >= end;
+        boolean isOfSource = (last != null || (endsInStore && mayBeRestored())) ? lastEpoch >= 0 : lastEpoch > 0;
         return isOfSource
                 ? PartitionRequests.endOfEpoch(source, address, lastEpoch)
                 : Replies.answered(EpochEnd.UNKNOWN);
+    }
+
+    /// A restore skips epochs from those of its backup, which may be some less than the mirror has.
+    private boolean mayBeRestored() {
+        return address.leaderEpoch() - lastEpoch > RecoveredMetadata.EPOCH_GAP / 2;
     }
 
     private Verdict judge(long start, EpochEnd epochEnd, boolean isOutOfRange, boolean hasOtherBatch) {
@@ -91,6 +100,9 @@ final class LogComparison {
                     .endOffsetFor(epochEnd.epoch(), end)
                     .endOffset();
             long common = Math.min(epochEnd.endOffset(), ownEnd);
+            // the logs may part among the records that the source has deleted since
+            if (common <= start && mayBeRestored())
+                common = Math.min(common, mirror.partition().logStartOffset());
             return new Verdict.Diverged(
                     common,
                     "the source has lost offsets %d to %d, which were copied".formatted(Math.max(common, 0), end - 1));

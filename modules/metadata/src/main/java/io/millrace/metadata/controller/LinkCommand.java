@@ -31,6 +31,9 @@ public sealed interface LinkCommand extends ControllerCommand {
 
     record AlterLink(Uuid link, LinkSpec spec, String sealedConfig) implements OfLink {}
 
+    /// The source of a link was restored, as the cluster with this id.
+    record ReplaceSource(Uuid link, String clusterId) implements OfLink {}
+
     record PauseLink(Uuid link) implements OfLink {}
 
     /// Ends a pause, and the stops of the partitions of `topics`.

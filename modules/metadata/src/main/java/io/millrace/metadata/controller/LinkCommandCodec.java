@@ -14,6 +14,7 @@ import io.millrace.metadata.controller.LinkCommand.FollowSource;
 import io.millrace.metadata.controller.LinkCommand.OfLink;
 import io.millrace.metadata.controller.LinkCommand.PartitionUpdate;
 import io.millrace.metadata.controller.LinkCommand.PauseLink;
+import io.millrace.metadata.controller.LinkCommand.ReplaceSource;
 import io.millrace.metadata.controller.LinkCommand.ResumeLink;
 import io.millrace.metadata.controller.LinkCommand.Reverse;
 import io.millrace.metadata.controller.LinkCommand.ReversedTopic;
@@ -38,7 +39,7 @@ import java.util.List;
 final class LinkCommandCodec {
 
     static final int FIRST_TYPE = 48;
-    static final int LAST_TYPE = 65;
+    static final int LAST_TYPE = 66;
 
     private static final List<LinkRequest.Repair> REPAIRS = List.of(LinkRequest.Repair.values());
 
@@ -127,6 +128,10 @@ final class LinkCommandCodec {
                 ProvenanceCodec.write(follow.sources(), out);
                 yield 65;
             }
+            case ReplaceSource replace -> {
+                out.text(replace.clusterId());
+                yield 66;
+            }
         };
     }
 
@@ -190,6 +195,7 @@ final class LinkCommandCodec {
             case 63 -> new SetExports(in.map(in::uuid, () -> LinkRecordCodec.export(in)));
             case 64 -> new Unfence(in.list(in::uuid));
             case 65 -> new FollowDeadLetters(in.uuid(), in.uuid(), ProvenanceCodec.sources(in));
+            case 66 -> new ReplaceSource(in.uuid(), in.text());
             default -> throw new IllegalArgumentException(type + " is not the type of a link command");
         };
     }

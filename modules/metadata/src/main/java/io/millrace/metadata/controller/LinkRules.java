@@ -13,6 +13,7 @@ import io.millrace.metadata.controller.LinkCommand.FollowSource;
 import io.millrace.metadata.controller.LinkCommand.OfLink;
 import io.millrace.metadata.controller.LinkCommand.PartitionUpdate;
 import io.millrace.metadata.controller.LinkCommand.PauseLink;
+import io.millrace.metadata.controller.LinkCommand.ReplaceSource;
 import io.millrace.metadata.controller.LinkCommand.ResumeLink;
 import io.millrace.metadata.controller.LinkCommand.Reverse;
 import io.millrace.metadata.controller.LinkCommand.RollBackPromotion;
@@ -29,6 +30,8 @@ import io.millrace.metadata.image.MetadataRecord.AclRemoved;
 import io.millrace.metadata.image.MetadataRecord.LinkSet;
 import io.millrace.metadata.image.MetadataRecord.MirrorPartitionSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
+import io.millrace.metadata.image.MirrorPartition;
+import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.access.Acl;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -71,6 +74,7 @@ final class LinkRules {
         return switch (command) {
             case AlterLink alter ->
                 set(link.with(alter.spec(), new Link.Source(link.source().clusterId(), alter.sealedConfig())));
+            case ReplaceSource replace -> replaceSource(image, link, replace.clusterId());
             case PauseLink _ ->
                 CutoverRules.isPromoting(image, link)
                         ? ControllerResult.refused(
@@ -107,6 +111,24 @@ final class LinkRules {
             return ControllerResult.refused(
                     Errors.INVALID_REQUEST, "the cluster has " + MAX_LINKS + " links, the limit");
         return set(link);
+    }
+
+    /// The leaders of the mirrors find out how their logs differ. The log of delayed records is always another log.
+    private static ControllerResult replaceSource(ClusterImage image, Link link, String clusterId) {
+        var lost = link.source().clusterId();
+        if (lost.equals(clusterId)) return ControllerResult.done(List.of());
+        var records = new ArrayList<MetadataRecord>();
+        records.add(new LinkSet(
+                link.with(link.spec(), new Link.Source(clusterId, link.source().sealedConfig()))));
+        for (var topic : MirroredTopic.of(image, link.id(), _ -> true))
+            records.add(new MetadataRecord.MirrorSet(topic.id(), topic.mirror().withRestoredCluster(lost, clusterId)));
+        var stop = new MirrorPartition.Stop(
+                MirrorPartition.Stop.Kind.DIVERGED, -1, "the source was restored, and may lack some that were copied");
+        for (var id : MirroredTopic.delayLogOf(image, link.id())
+                .map(MirroredTopic::partitions)
+                .orElse(List.of()))
+            records.add(new MirrorPartitionSet(id, image.links().partition(id).withStop(stop)));
+        return ControllerResult.done(records);
     }
 
     private static ControllerResult set(Link link) {

@@ -37,6 +37,15 @@ public record Mirror(Uuid link, Origin origin, MirrorState state, String savedTo
         }
     }
 
+    /// A cluster through which the records came has another id now.
+    public Mirror withRestoredCluster(String lost, String restored) {
+        var clusters = origin.clusters().stream()
+                .map(id -> id.equals(lost) ? restored : id)
+                .toList();
+        return new Mirror(
+                link, new Origin(origin.topic(), origin.topicId(), clusters, origin.generation()), state, savedTopic);
+    }
+
     public Mirror with(MirrorState newState) {
         return new Mirror(link, origin, newState, savedTopic);
     }

@@ -247,6 +247,7 @@ class ControllerCommandCodecTest {
             new LinkCommand.CreateLink(LinkSamples.LINK),
             new LinkCommand.AlterLink(ID, LinkSamples.SPEC, "s"),
             new LinkCommand.PauseLink(ID),
+            new LinkCommand.ReplaceSource(ID, "restored"),
             new LinkCommand.FollowDeadLetters(ID, LinkSamples.ID, DeadLetterSources.AUTOMATIC),
             new LinkCommand.ResumeLink(ID, List.of(ID), LinkRequest.Repair.TRUNCATE),
             new LinkCommand.SetForwarding(ID, true),
