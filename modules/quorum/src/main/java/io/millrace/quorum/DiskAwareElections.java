@@ -8,6 +8,7 @@ import io.millrace.metadata.controller.LeaderElections;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Node;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A node with several disks works on while one of them is full, so the metadata does not show that. The nodes are
 /// asked instead: the replicas on that disk leave the ISR, and other ones lead. They return when they have space.
+/// Likewise, a node that cannot use the object store hands its tiered partitions to a replica that can.
 /// An unclean election has to know which replicas have records.
 final class DiskAwareElections {
 
@@ -39,6 +41,9 @@ final class DiskAwareElections {
 
     /// The nodes whose last heartbeat said that one of their disks is full, but not all.
     private final Set<Integer> partlyFullNodes = new TreeSet<>();
+
+    /// The nodes whose last heartbeat said that they cannot use the object store.
+    private final Set<Integer> nodesWithoutStore = new TreeSet<>();
 
     /// The answer of the nodes, while it is awaited. It has all their partitions, so it is not kept afterwards.
     private @Nullable Promise<Map<Integer, NodeLoad>> awaitedLoads;
@@ -63,17 +68,31 @@ final class DiskAwareElections {
     }
 
     /// @param logDir from the heartbeat; a writable one has a reason if one of several disks is full
-    void onHeartbeat(int node, @Nullable LogDirStatus logDir) {
+    void onHeartbeat(int node, @Nullable LogDirStatus logDir, boolean hasStoreFailed) {
         boolean isPartlyFull =
                 logDir != null && logDir.isWritable() && !logDir.reason().isEmpty();
-        if (!isPartlyFull) partlyFullNodes.remove(node);
-        else if (partlyFullNodes.add(node) && !isChecking) check();
+        if (isPartlyFull) partlyFullNodes.add(node);
+        else partlyFullNodes.remove(node);
+        if (hasStoreFailed) nodesWithoutStore.add(node);
+        else nodesWithoutStore.remove(node);
+        if ((isPartlyFull || hasStoreFailed) && !isChecking) check();
+    }
+
+    /// A store that no node can use makes no difference between them.
+    private boolean hasImpairedNodes() {
+        var live = metadataCache.newest().nodes().stream()
+                .filter(node -> !node.isFenced())
+                .map(Node::id)
+                .toList();
+        partlyFullNodes.retainAll(live);
+        nodesWithoutStore.retainAll(live);
+        return !partlyFullNodes.isEmpty() || (!nodesWithoutStore.isEmpty() && nodesWithoutStore.size() < live.size());
     }
 
     /// Adds the loads of the nodes to an election, if they matter to it.
     Promise<ControllerCommand> complete(ElectLeaders election) {
         boolean isComplete = !election.loads().isEmpty();
-        if (isComplete || (election.kind() == Election.PREFERRED && partlyFullNodes.isEmpty()))
+        if (isComplete || (election.kind() == Election.PREFERRED && !hasImpairedNodes()))
             return Promise.completed(election);
         return askNodes().map(election::withLoads);
     }
@@ -88,20 +107,17 @@ final class DiskAwareElections {
     }
 
     private void check() {
-        var image = metadataCache.newest();
-        partlyFullNodes.removeIf(
-                id -> image.node(id).filter(node -> !node.isFenced()).isEmpty());
-        isChecking = !isStopped && !partlyFullNodes.isEmpty();
-        if (isChecking) askNodes().thenAccept(this::leaveFullDisks);
+        isChecking = !isStopped && hasImpairedNodes();
+        if (isChecking) askNodes().thenAccept(this::relieveImpairedReplicas);
     }
 
-    private void leaveFullDisks(Map<Integer, NodeLoad> reported) {
+    private void relieveImpairedReplicas(Map<Integer, NodeLoad> reported) {
         quorumLoop.schedule(INTERVAL_NS, this::check);
         if (isStopped) return;
-        var partitions = LeaderElections.findReplicasOnFullDisks(metadataCache.newest(), reported);
+        var partitions = LeaderElections.findImpairedReplicas(metadataCache.newest(), reported);
         if (partitions.isEmpty()) return;
         LOG.info(
-                "replicas of {} partitions leave the ISR, because their disk is full; for example of {}",
+                "replicas of {} partitions step back, because their disk is full or their node cannot use the object store; for example of {}",
                 partitions.size(),
                 partitions.getFirst());
         controller.tryDecide(
@@ -111,6 +127,6 @@ final class DiskAwareElections {
     /// The next check repeats a command that was refused, as by a controller that has just been replaced.
     private static void onDecided(ControllerResponse response) {
         if (!(response instanceof LeadersElected))
-            LOG.warn("the controller refused to elect leaders with space on their disks: {}", response);
+            LOG.warn("the controller refused to replace impaired replicas: {}", response);
     }
 }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -45,6 +46,7 @@ final class HeartbeatSender {
     private @Nullable Registration registration;
 
     private boolean isReady;
+    private BooleanSupplier hasStoreFailed = () -> false;
     private LogDirStatus.State lastSentState = LogDirStatus.State.WRITABLE;
     private long lastSentNs;
 
@@ -98,6 +100,10 @@ final class HeartbeatSender {
         if (isFirst) sendPeriodically();
     }
 
+    void watchStore(BooleanSupplier hasFailed) {
+        hasStoreFailed = hasFailed;
+    }
+
     /// This node can serve clients and lead partitions.
     void markReady() {
         if (registration == null) throw new IllegalStateException("this node is not registered yet");
@@ -146,7 +152,8 @@ final class HeartbeatSender {
                 registration.incarnation(),
                 isReady,
                 metadataCache.newest().index(),
-                logDir);
+                logDir,
+                hasStoreFailed.getAsBoolean());
         long sentNs = clock.monotonicNs();
         lastSentNs = sentNs;
         lastSentState = logDir.state();

@@ -2,10 +2,12 @@ package io.millrace.quorum;
 
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
+import io.millrace.metadata.balance.StoreHealth;
 import io.millrace.metadata.balance.Traffic;
 import io.millrace.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
@@ -25,11 +27,16 @@ final class NodeLoadCodec {
     /// After those, the number of topics with delayed records, and the id and the bytes of each.
     private static final int DELAYED_BYTES = 24;
 
+    /// After those, the [StoreHealth] of each partition.
+    private static final int STORE_BYTES = 1;
+
+    private static final List<StoreHealth> STORE_HEALTHS = List.of(StoreHealth.values());
+
     private NodeLoadCodec() {}
 
     static ByteBuffer encode(NodeLoad load) {
         var out = ByteBuffer.allocate(HEADER_BYTES
-                        + (PARTITION_BYTES + DISK_BYTES + REQUESTS_BYTES)
+                        + (PARTITION_BYTES + DISK_BYTES + REQUESTS_BYTES + STORE_BYTES)
                                 * load.partitions().size()
                         + Integer.BYTES
                         + DELAYED_BYTES * load.delayedBytes().size())
@@ -51,6 +58,7 @@ final class NodeLoadCodec {
                 .forEach((topic, bytes) -> out.putLong(topic.getMostSignificantBits())
                         .putLong(topic.getLeastSignificantBits())
                         .putLong(bytes));
+        load.partitions().values().forEach(partition -> out.put((byte) STORE_HEALTHS.indexOf(partition.store())));
         return out.flip();
     }
 
@@ -61,15 +69,21 @@ final class NodeLoadCodec {
         int count = in.getInt();
         var disks = section(in, count * PARTITION_BYTES);
         var requests = section(in, count * (PARTITION_BYTES + DISK_BYTES));
-        var delayed = delayedBytes(section(in, count * (PARTITION_BYTES + DISK_BYTES + REQUESTS_BYTES)));
+        var rest = section(in, count * (PARTITION_BYTES + DISK_BYTES + REQUESTS_BYTES));
+        var delayed = delayedBytes(rest);
         for (int remaining = count; remaining > 0; remaining--) {
             var id = new PartitionId(new Uuid(in.getLong(), in.getLong()), in.getInt());
             boolean isDiskFull = disks.hasRemaining() && disks.get() != 0;
             long sizeBytes = in.getLong();
             var traffic = new Traffic(in.getLong(), requests.hasRemaining() ? requests.getLong() : 0);
-            partitions.put(id, new PartitionLoad(sizeBytes, traffic, isDiskFull));
+            partitions.put(id, new PartitionLoad(sizeBytes, traffic, isDiskFull, storeHealth(rest)));
         }
         return new NodeLoad(totalBytes, freeBytes, partitions, delayed);
+    }
+
+    private static StoreHealth storeHealth(ByteBuffer in) {
+        int position = in.hasRemaining() ? in.get() : 0;
+        return position < STORE_HEALTHS.size() ? STORE_HEALTHS.get(position) : StoreHealth.UNKNOWN;
     }
 
     private static Map<Uuid, Long> delayedBytes(ByteBuffer in) {

@@ -100,33 +100,45 @@ final class QuorumMessages {
     /// @param isReady whether the node serves clients, and is not about to stop
     /// @param index   the metadata index that the node knows
     /// @param logDir  whether the node can write to its disk; null if its release does not report that
+    /// @param hasStoreFailed whether it cannot use the object store; sent only if it is ready
     record HeartbeatRequest(
             int node,
             Uuid incarnation,
             boolean isReady,
             long index,
-            @Nullable LogDirStatus logDir) {
+            @Nullable LogDirStatus logDir,
+            boolean hasStoreFailed) {
+
+        private static final byte READY = 1;
+
+        /// Older releases take every value but 0 for [#READY].
+        private static final byte READY_WITHOUT_STORE = 2;
 
         /// A controller of an earlier release ignores the bytes after the index.
         ByteBuffer encode() {
             byte[] status = logDir == null ? new byte[0] : logDir.encode();
+            byte readiness = hasStoreFailed ? READY_WITHOUT_STORE : READY;
             return ByteBuffer.allocate(29 + status.length)
                     .putInt(node)
                     .putLong(incarnation.getMostSignificantBits())
                     .putLong(incarnation.getLeastSignificantBits())
-                    .put((byte) (isReady ? 1 : 0))
+                    .put(isReady ? readiness : 0)
                     .putLong(index)
                     .put(status)
                     .flip();
         }
 
         static HeartbeatRequest decode(ByteBuffer in) {
+            int node = in.getInt();
+            var incarnation = new Uuid(in.getLong(), in.getLong());
+            byte readiness = in.get();
             return new HeartbeatRequest(
-                    in.getInt(),
-                    new Uuid(in.getLong(), in.getLong()),
-                    in.get() != 0,
+                    node,
+                    incarnation,
+                    readiness != 0,
                     in.getLong(),
-                    in.hasRemaining() ? LogDirStatus.decode(in) : null);
+                    in.hasRemaining() ? LogDirStatus.decode(in) : null,
+                    readiness == READY_WITHOUT_STORE);
         }
     }
 

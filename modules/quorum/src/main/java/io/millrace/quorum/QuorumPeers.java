@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -200,6 +201,11 @@ public final class QuorumPeers {
         leaderless.onImage(metadataCache.newest());
     }
 
+    /// Lets heartbeats say whether this node cannot use the object store. Thread-safe.
+    public void watchStore(BooleanSupplier hasFailed) {
+        quorumLoop.execute(() -> heartbeatSender.watchStore(hasFailed));
+    }
+
     /// Names the event loops on which heartbeats arrive. Thread-safe.
     public void watchLoops(List<Loop> loops) {
         quorumLoop.execute(() -> loopPing.setLoops(loops));
@@ -331,7 +337,7 @@ public final class QuorumPeers {
                     controllerLocator.controllerId(), QuorumMessages.HeartbeatResult.NOT_LEADING, 0, 0);
         var response = livenessMonitor.onHeartbeat(request, maxLevel, state.contactAgeMs());
         if (elections != null && response.result() == QuorumMessages.HeartbeatResult.ALIVE)
-            elections.onHeartbeat(request.node(), request.logDir());
+            elections.onHeartbeat(request.node(), request.logDir(), request.hasStoreFailed());
         return response;
     }
 

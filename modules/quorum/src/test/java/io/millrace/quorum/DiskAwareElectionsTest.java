@@ -81,21 +81,21 @@ class DiskAwareElectionsTest {
 
     @Test
     void thePartitionsOnAFullDiskGetAnotherLeaderWhileTheNodeHasOtherDisks() {
-        elections.onHeartbeat(firstLeader, LogDirStatus.WRITABLE);
+        elections.onHeartbeat(firstLeader, LogDirStatus.WRITABLE, false);
         loop.runFor(MOMENT);
         assertEquals(firstLeader, leader());
         assertEquals(0, queries);
-        elections.onHeartbeat(firstLeader, PARTLY_FULL);
+        elections.onHeartbeat(firstLeader, PARTLY_FULL, false);
         loop.runFor(MOMENT);
         assertNotEquals(firstLeader, leader());
     }
 
     @Test
     void thePreferredLeaderLeadsAgainWhenItsDiskHasSpace() {
-        elections.onHeartbeat(firstLeader, PARTLY_FULL);
+        elections.onHeartbeat(firstLeader, PARTLY_FULL, false);
         loop.runFor(MOMENT);
         isDiskFull = false;
-        elections.onHeartbeat(firstLeader, LogDirStatus.WRITABLE);
+        elections.onHeartbeat(firstLeader, LogDirStatus.WRITABLE, false);
         loop.runFor(MOMENT);
         int queriesBefore = queries;
         loop.runFor(MOMENT);

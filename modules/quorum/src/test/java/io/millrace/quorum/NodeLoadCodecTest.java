@@ -35,6 +35,8 @@ class NodeLoadCodecTest {
     @Test
     void olderReleasesReportNothingAboutRequestsOrDisks() {
         var bytes = NodeLoadCodec.encode(load(true, 5));
+        bytes.limit(bytes.limit() - 2);
+        assertEquals(load(true, 5), NodeLoadCodec.decode(bytes.duplicate()), "without the store");
         bytes.limit(bytes.limit() - Integer.BYTES);
         assertEquals(load(true, 5), NodeLoadCodec.decode(bytes.duplicate()), "without delayed records");
         bytes.limit(bytes.limit() - 2 * Long.BYTES);

@@ -31,8 +31,8 @@ class QuorumMessagesTest {
         var command = new CommandResponse(-1, true, 9, BYTES);
         assertEquals(command, CommandResponse.decode(command.encode()));
         for (var state : LogDirStatus.State.values()) {
-            var heartbeat =
-                    new HeartbeatRequest(2, Uuid.randomUuid(), true, 7, new LogDirStatus(state, "/größe is full"));
+            var heartbeat = new HeartbeatRequest(
+                    2, Uuid.randomUuid(), true, 7, new LogDirStatus(state, "/größe is full"), true);
             assertEquals(heartbeat, HeartbeatRequest.decode(heartbeat.encode()));
         }
         for (var result : HeartbeatResult.values()) {
@@ -46,7 +46,7 @@ class QuorumMessagesTest {
 
     @Test
     void aHeartbeatOfAnEarlierReleaseHasNoLogDirStatus() {
-        var heartbeat = new HeartbeatRequest(2, Uuid.randomUuid(), true, 7, null);
+        var heartbeat = new HeartbeatRequest(2, Uuid.randomUuid(), true, 7, null, false);
         assertEquals(29, heartbeat.encode().remaining());
         assertEquals(heartbeat, HeartbeatRequest.decode(heartbeat.encode()));
     }

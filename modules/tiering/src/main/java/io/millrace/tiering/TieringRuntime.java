@@ -40,7 +40,7 @@ public final class TieringRuntime {
     ///
     /// @param idGenerator generates a new unique id on each call
     public TieringRuntime(Setup setup, ShardContext context, Shards shards, Supplier<Uuid> idGenerator) {
-        this.store = new MeteredStore(setup.store(), context.metrics());
+        this.store = new MeteredStore(setup.store(), context.metrics(), (key, result) -> check().onPut(key, result));
         var firstShard = shards.all().getFirst();
         this.check = new StoreCheck(store, setup.config(), setup.generation(), firstShard, context);
         this.access = new PerShard<>(
@@ -81,7 +81,7 @@ public final class TieringRuntime {
                 holds::count);
         metrics.gauge(
                 "millrace_object_store_usable",
-                "Whether the last check of the object store succeeded: 0 or 1",
+                "Whether the object store passes its checks and accepts writes: 0 or 1",
                 () -> check.status().isUsable() ? 1 : 0);
     }
 

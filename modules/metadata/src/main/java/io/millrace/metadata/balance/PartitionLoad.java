@@ -5,9 +5,15 @@ package io.millrace.metadata.balance;
 /// @param sizeBytes  the size of the log on disk
 /// @param traffic    [Traffic#UNKNOWN] for a follower, unless it was the leader a moment ago
 /// @param isDiskFull whether the disk that the replica is on takes no more records
-public record PartitionLoad(long sizeBytes, Traffic traffic, boolean isDiskFull) {
+/// @param store      that of the node if the partition is tiered, else [StoreHealth#UNKNOWN]
+public record PartitionLoad(long sizeBytes, Traffic traffic, boolean isDiskFull, StoreHealth store) {
 
     static final PartitionLoad NONE = new PartitionLoad(0);
+
+    /// Of a partition that is not tiered.
+    public PartitionLoad(long sizeBytes, Traffic traffic, boolean isDiskFull) {
+        this(sizeBytes, traffic, isDiskFull, StoreHealth.UNKNOWN);
+    }
 
     /// With unknown traffic, on a disk with space.
     public PartitionLoad(long sizeBytes) {

@@ -2,6 +2,7 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
+import io.millrace.metadata.balance.StoreHealth;
 import io.millrace.metadata.controller.ControllerResponse.ElectedLeader;
 import io.millrace.metadata.controller.ControllerResponse.LeadersElected;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
@@ -47,19 +48,20 @@ public final class LeaderElections {
     }
 
     /// The partitions with replicas in the ISR that are on a full disk, while enough others have space. In a
-    /// preferred election they leave the ISR, so that no commit waits for them, and another replica leads.
+    /// preferred election they leave the ISR, so that no commit waits for them, and another replica leads. Also the
+    /// tiered partitions whose leader cannot use the object store, while another replica can.
     ///
     /// @param loads what the nodes report, by id
-    public static List<TopicPartitionRef> findReplicasOnFullDisks(ClusterImage image, Map<Integer, NodeLoad> loads) {
+    public static List<TopicPartitionRef> findImpairedReplicas(ClusterImage image, Map<Integer, NodeLoad> loads) {
         var elections = new LeaderElections(image, loads);
-        return allPartitions(image).stream().filter(elections::canLeaveFullDisk).toList();
+        return allPartitions(image).stream().filter(elections::canRelieve).toList();
     }
 
-    private boolean canLeaveFullDisk(TopicPartitionRef partition) {
+    private boolean canRelieve(TopicPartitionRef partition) {
         var topic = image.topic(partition.topic()).orElseThrow();
         var state = topic.partitions().get(partition.partition());
         var reports = new Reports(new PartitionId(topic.id(), partition.partition()));
-        return !withoutFullDisks(topic, state, reports).equals(state);
+        return !relieved(topic, state, reports).equals(state);
     }
 
     static ControllerResult elect(ClusterImage image, ElectLeaders command) {
@@ -106,6 +108,11 @@ public final class LeaderElections {
             return load != null && load.isDiskFull();
         }
 
+        StoreHealth store(int node) {
+            var load = of(node);
+            return load == null ? StoreHealth.UNKNOWN : load.store();
+        }
+
         /// False also if the node has not reported the replica: one that lost its disk is not open without a
         /// leader.
         boolean hasRecords(int node) {
@@ -126,12 +133,12 @@ public final class LeaderElections {
             return unknownPartition(
                     partition, "No such partition as " + partition.topic() + "-" + partition.partition());
         var reports = new Reports(new PartitionId(topic.id(), partition.partition()));
-        var withSpace = kind == Election.PREFERRED ? withoutFullDisks(topic, state, reports) : state;
-        boolean mustLeaveDisks = !withSpace.equals(state);
+        var relieved = kind == Election.PREFERRED ? relieved(topic, state, reports) : state;
+        boolean needsRelief = !relieved.equals(state);
         boolean isNotNeeded = kind != Election.PREFERRED
                 ? state.hasLeader()
                 : state.leader() == state.replicas().getFirst() && !reports.isOnFullDisk(state.leader());
-        if (isNotNeeded && !mustLeaveDisks) return failed(partition, Errors.ELECTION_NOT_NEEDED);
+        if (isNotNeeded && !needsRelief) return failed(partition, Errors.ELECTION_NOT_NEEDED);
         if (image.remoteLogs().awaitingBackup().contains(topic.id()))
             return new ElectedLeader(
                     partition,
@@ -145,7 +152,7 @@ public final class LeaderElections {
                     "The partition gets a leader as soon as its logs are compared; see election.restart.wait.ms."
                             + " If a node cannot open its log, stop that node");
         var next = switch (kind) {
-            case PREFERRED -> electPreferred(state, withSpace, reports);
+            case PREFERRED -> electPreferred(state, relieved, reports);
             case UNCLEAN -> electUnclean(topic, state, reports);
             case RECOVERY -> recover(topic, state, reports);
         };
@@ -157,16 +164,29 @@ public final class LeaderElections {
     /// Null if nothing can change: the preferred leader cannot lead, or the leader is on a full disk and too few others
     /// are in sync.
     ///
-    /// @param withSpace `state` without the replicas that are on a full disk
-    private @Nullable PartitionState electPreferred(PartitionState state, PartitionState withSpace, Reports reports) {
+    /// @param relieved see [#relieved]
+    private @Nullable PartitionState electPreferred(PartitionState state, PartitionState relieved, Reports reports) {
         int first = state.replicas().getFirst();
-        boolean isElected = withSpace.leader() != first
-                && withSpace.inSync().contains(first)
+        boolean isElected = relieved.leader() != first
+                && relieved.inSync().contains(first)
                 && eligibility.fitness(first) == NodeFitness.AVAILABLE
                 && !reports.isOnFullDisk(first)
-                && !reports.isOnFullDisk(withSpace.leader());
-        if (isElected) return withSpace.withLeader(first).asSuccessorOf(state);
-        return withSpace.equals(state) ? null : withSpace;
+                && reports.store(first) != StoreHealth.FAILED
+                && !reports.isOnFullDisk(relieved.leader());
+        if (isElected) return relieved.withLeader(first).asSuccessorOf(state);
+        return relieved.equals(state) ? null : relieved;
+    }
+
+    /// The partition [#withoutFullDisks], and with a leader that can use the object store if there is such a replica.
+    private PartitionState relieved(Topic topic, PartitionState state, Reports reports) {
+        var next = withoutFullDisks(topic, state, reports);
+        if (reports.store(next.leader()) != StoreHealth.FAILED) return next;
+        return next.inSync().stream()
+                .filter(id -> reports.store(id) == StoreHealth.WORKING && !reports.isOnFullDisk(id))
+                .filter(id -> eligibility.fitness(id) == NodeFitness.AVAILABLE)
+                .findFirst()
+                .map(id -> next.withLeader(id).asSuccessorOf(state))
+                .orElse(next);
     }
 
     /// The partition without the replicas in the ISR that are on a full disk. The same state if there are none, or

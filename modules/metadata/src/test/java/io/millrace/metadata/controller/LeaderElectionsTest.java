@@ -111,13 +111,13 @@ class LeaderElectionsTest {
     @Test
     void aLeaderOnAFullDiskIsReplacedByAReplicaWithSpace() {
         var loads = Map.of(1, load(100, true), 2, load(100, true), 3, load(100, false));
-        assertEquals(List.of(), LeaderElections.findReplicasOnFullDisks(cluster.image(), loads), "one is too few");
+        assertEquals(List.of(), LeaderElections.findImpairedReplicas(cluster.image(), loads), "one is too few");
         cluster.set(ConfigResource.topic("orders"), "min.insync.replicas", "1");
-        assertEquals(List.of(ORDERS), LeaderElections.findReplicasOnFullDisks(cluster.image(), loads));
+        assertEquals(List.of(ORDERS), LeaderElections.findImpairedReplicas(cluster.image(), loads));
         cluster.execute(new ElectLeaders(Election.PREFERRED, List.of(ORDERS), loads));
         assertEquals(3, cluster.state("orders").leader());
         assertEquals(List.of(3), cluster.state("orders").inSync(), "producers do not wait for the others");
-        assertEquals(List.of(), LeaderElections.findReplicasOnFullDisks(cluster.image(), loads));
+        assertEquals(List.of(), LeaderElections.findImpairedReplicas(cluster.image(), loads));
 
         cluster.changeIsr("orders", 1, 2, 3);
         cluster.execute(new ElectLeaders(Election.PREFERRED, null, loads));
@@ -131,7 +131,7 @@ class LeaderElectionsTest {
     @Test
     void aFollowerOnAFullDiskLeavesTheIsr() {
         var loads = Map.of(2, load(100, true));
-        assertEquals(List.of(ORDERS), LeaderElections.findReplicasOnFullDisks(cluster.image(), loads));
+        assertEquals(List.of(ORDERS), LeaderElections.findImpairedReplicas(cluster.image(), loads));
         int epoch = cluster.state("orders").leaderEpoch();
         cluster.execute(new ElectLeaders(Election.PREFERRED, List.of(ORDERS), loads));
         assertEquals(1, cluster.state("orders").leader());

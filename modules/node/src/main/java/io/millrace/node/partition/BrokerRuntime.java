@@ -13,6 +13,7 @@ import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.link.LinkRuntime;
 import io.millrace.link.cluster.Sources;
 import io.millrace.log.directory.StoredPartition;
+import io.millrace.metadata.balance.StoreHealth;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.PartitionId;
 import io.millrace.model.access.AccessRules;
@@ -198,8 +199,14 @@ public record BrokerRuntime(
     ///
     /// @param planning runs plans outside the event loops
     public void startBalancing(ShardContext context, Quorum quorum, EffectiveConfig configs, Executor planning) {
-        var loads = new ReplicaLoads(shards, context.logDirectories(), context.clock());
+        var loads = new ReplicaLoads(shards, context.logDirectories(), context.clock(), () -> storeHealth(quorum));
+        quorum.peers().watchStore(() -> storeHealth(quorum) == StoreHealth.FAILED);
         quorum.peers().startBalancing(new BalanceContext(configs::serverValues, planning, loads, context.metrics()));
+    }
+
+    private StoreHealth storeHealth(Quorum quorum) {
+        if (tiering != null) return tiering.check().health();
+        return quorum.image().remoteLogs().hasObjects() ? StoreHealth.FAILED : StoreHealth.UNKNOWN;
     }
 
     /// Runs `callback`, on any of the loops, when each partition that the newest metadata image assigns to this

@@ -3,6 +3,7 @@ package io.millrace.node.partition;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
+import io.millrace.metadata.balance.StoreHealth;
 import io.millrace.model.Clock;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /// Measures what the replicas of this node cost: their sizes, and the traffic of those that it leads.
@@ -23,8 +25,10 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
 
     private final LogDirectories logDirectories;
     private final List<ShardLoads> shards;
+    private final Supplier<StoreHealth> store;
 
-    ReplicaLoads(Shards shards, LogDirectories logDirectories, Clock clock) {
+    ReplicaLoads(Shards shards, LogDirectories logDirectories, Clock clock, Supplier<StoreHealth> store) {
+        this.store = store;
         this.logDirectories = logDirectories;
         this.shards =
                 shards.all().stream().map(shard -> new ShardLoads(shard, clock)).toList();
@@ -37,7 +41,7 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
         int[] remaining = {shards.size()};
         for (var shard : shards) {
             Shards.execute(shard.shard, () -> {
-                var loads = shard.measure();
+                var loads = shard.measure(store.get());
                 var delayed = shard.delayedBytes();
                 loop.execute(() -> {
                     partitions.putAll(loads);
@@ -76,7 +80,7 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
             this.measuredNs = clock.monotonicNs();
         }
 
-        Map<PartitionId, PartitionLoad> measure() {
+        Map<PartitionId, PartitionLoad> measure(StoreHealth store) {
             long periodNs = clock.monotonicNs() - measuredNs;
             if (periodNs >= MIN_PERIOD_NS) updateRates(periodNs);
             var loads = new HashMap<PartitionId, PartitionLoad>();
@@ -84,7 +88,11 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
                 var led = trafficOf(partition.id()).average();
                 loads.put(
                         partition.id(),
-                        new PartitionLoad(partition.metrics().sizeBytes(), led, !partition.takesRecords()));
+                        new PartitionLoad(
+                                partition.metrics().sizeBytes(),
+                                led,
+                                !partition.takesRecords(),
+                                partition.tiers().isTiered() ? store : StoreHealth.UNKNOWN));
             }
             return loads;
         }

@@ -9,6 +9,7 @@ import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Counts the requests to an object store and their bytes, since that is what it charges for. Thread-safe.
@@ -36,6 +37,7 @@ public final class MeteredStore implements ObjectStore {
     }
 
     private final ObjectStore store;
+    private final BiConsumer<String, StoreResult<Boolean>> onPut;
     private final Operation puts;
     private final Operation gets;
     private final Operation lists;
@@ -46,8 +48,10 @@ public final class MeteredStore implements ObjectStore {
     private final LongAdder downloadedBytes = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
-    public MeteredStore(ObjectStore store, Metrics metrics) {
+    /// @param onPut gets the key and the result of each write, on the loop of its caller
+    public MeteredStore(ObjectStore store, Metrics metrics, BiConsumer<String, StoreResult<Boolean>> onPut) {
         this.store = store;
+        this.onPut = onPut;
         this.puts = Operation.register(metrics, "put");
         this.gets = Operation.register(metrics, "get");
         this.lists = Operation.register(metrics, "list");
@@ -69,7 +73,9 @@ public final class MeteredStore implements ObjectStore {
 
     @Override
     public Promise<StoreResult<Boolean>> put(String key, ObjectBody body, Executor loop) {
-        return count(puts, store.put(key, body, loop), _ -> {
+        var request = store.put(key, body, loop);
+        request.thenAccept(result -> onPut.accept(key, result));
+        return count(puts, request, _ -> {
             uploadedMetric.add(body.sizeBytes());
             uploadedBytes.add(body.sizeBytes());
         });

@@ -2,6 +2,7 @@ package io.millrace.tiering.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.metadata.balance.StoreHealth;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
@@ -16,13 +17,15 @@ import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Tests in the background that the store works, and that it belongs to this cluster: at the start with a request
-/// of each kind, and from then on by reading the owner. The first cluster that finds no owner becomes it,
-/// unless that cluster has its objects elsewhere.
+/// of each kind, and from then on by reading the owner and writing a small object. The first cluster that finds
+/// no owner becomes it, unless that cluster has its objects elsewhere.
 ///
 /// Runs on one event loop; any thread may ask for the result.
 public final class StoreCheck {
@@ -37,10 +40,17 @@ public final class StoreCheck {
         }
     }
 
+    /// A policy or a quota may refuse objects although the checks pass.
+    ///
+    /// @param folder the first part of the key
+    private record RefusedWrite(String folder, Status status, long atNs) {}
+
     private static final Logger LOG = LoggerFactory.getLogger(StoreCheck.class);
     private static final Status UNCHECKED = new Status("the store has not responded yet");
     private static final long FIRST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MIN_WRITE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final String PROBE = "Millrace checks that it can write, read, list and delete objects.\n";
     private static final int MAX_OWNER_BYTES = 1_024;
 
     /// One false response must not hand the store of another cluster to this cluster.
@@ -60,10 +70,17 @@ public final class StoreCheck {
     private long retryNs = FIRST_RETRY_NS;
     private boolean hasTriedAllRequests;
 
+    /// When the last check began that has tried a write; any check if the store is read-only.
+    private long probedNs;
+
     // written by `loop`, read by all loops and by the thread that collects metrics
     private volatile Status status = UNCHECKED;
     private volatile boolean isOwner;
     private volatile long confirmedNs;
+    private volatile CheckHistory history;
+
+    /// Written and read by all loops.
+    private final AtomicReference<@Nullable RefusedWrite> refusedWrite = new AtomicReference<>();
 
     /// @param generation see [GenerationFence]
     /// @param shard      on whose loop it runs
@@ -76,10 +93,35 @@ public final class StoreCheck {
         this.nodeId = context.nodeId();
         this.image = shard::image;
         this.createdNs = clock.monotonicNs();
+        this.history = new CheckHistory(config.tick().toNanos() + 2 * MAX_RETRY_NS, false, createdNs, createdNs);
     }
 
+    /// For operators: the result of the last check, or a recent refusal of a write.
     public Status status() {
-        return status;
+        var refused = refusedWrite.get();
+        return hasPassed() && refused != null && clock.monotonicNs() - refused.atNs() < 2 * history.settleNs()
+                ? refused.status()
+                : status;
+    }
+
+    /// Whether the last check has succeeded.
+    public boolean hasPassed() {
+        return status.isUsable();
+    }
+
+    /// For the choice of leaders. Only checks count, since a node that leads nothing has no other writes.
+    public StoreHealth health() {
+        return history.health(clock.monotonicNs());
+    }
+
+    /// This node has tried to write an object. Any loop.
+    public void onPut(String key, StoreResult<Boolean> result) {
+        var folder = key.substring(0, key.indexOf('/') + 1);
+        if (!(result instanceof StoreResult.Failed<Boolean>(var failure)))
+            refusedWrite.updateAndGet(
+                    refused -> refused != null && refused.folder().equals(folder) ? null : refused);
+        else if (failure.kind() == StoreFailure.Kind.REFUSED)
+            refusedWrite.set(new RefusedWrite(folder, new Status(failure.message()), clock.monotonicNs()));
     }
 
     /// Whether the store was this cluster's when it last responded.
@@ -96,11 +138,13 @@ public final class StoreCheck {
     /// Checks now and from then on. Runs on the loop.
     public void start(String clusterId) {
         long startedNs = clock.monotonicNs();
+        if (!hasPassed() || config.isReadOnly() || startedNs - probedNs >= MIN_WRITE_INTERVAL_NS) probedNs = startedNs;
         check(clusterId, startedNs).thenAccept(result -> {
             report(
                     result instanceof StoreResult.Failed<Boolean>(var failure)
                             ? new Status(failure.message())
                             : new Status(""));
+            history = history.after(hasPassed(), probedNs, clock.monotonicNs());
             retryNs = status.isUsable() ? FIRST_RETRY_NS : Math.min(2 * retryNs, MAX_RETRY_NS);
             loop.schedule(status.isUsable() ? config.tick().toNanos() : retryNs, () -> start(clusterId));
         });
@@ -123,7 +167,10 @@ public final class StoreCheck {
                     StoreFailure.Kind.REFUSED,
                     "the quorum of this cluster was recovered without this node. Let it reach the recovered nodes"));
         confirmedNs = startedNs;
-        return hasTriedAllRequests ? Steps.done() : tryAllRequests();
+        if (!hasTriedAllRequests) return tryAllRequests();
+        return probedNs == startedNs
+                ? store.put(ObjectKeys.CHECKS + nodeId, ObjectBody.of(PROBE.getBytes(UTF_8)), loop)
+                : Steps.done();
     }
 
     private static StoreResult<Boolean> belongsTo(String owner) {
@@ -188,7 +235,7 @@ public final class StoreCheck {
 
     private Promise<StoreResult<Boolean>> tryAllRequests() {
         var key = ObjectKeys.CHECKS + nodeId;
-        var bytes = "Millrace checks that it can write, read, list and delete objects.\n".getBytes(UTF_8);
+        var bytes = PROBE.getBytes(UTF_8);
         var read = StoreResult.then(
                 store.put(key, ObjectBody.of(bytes), loop), _ -> store.get(key, 1, bytes.length - 2, loop));
         var listed = StoreResult.then(

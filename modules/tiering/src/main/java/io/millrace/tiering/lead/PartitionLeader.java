@@ -101,7 +101,7 @@ final class PartitionLeader {
             runChange("its objects cannot be dropped", this::dropAll);
             return;
         }
-        if (!access.check().mayWrite() || !access.check().status().isUsable()) return;
+        if (!access.check().mayWrite() || !access.check().hasPassed()) return;
         if (!access.holds().isCurrent()) return;
         if (isSweepDue(partition)) sweep();
         if (compacted != null) {

@@ -36,6 +36,12 @@ final class VerificationStep {
     private static final long DURATION_NS = TimeUnit.SECONDS.toNanos(2);
     private static final int MAX_FINDINGS = 1_000;
 
+    /// For so long after the start of a step, requests are repeated while the store throttles or is down.
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /// The pause between these requests grows so many times, to almost a second.
+    private static final int MAX_BACKOFFS = 4;
+
     /// So many objects are checked at the same time, unless they are downloaded.
     private static final int MAX_PROBES = 16;
 
@@ -98,13 +104,14 @@ final class VerificationStep {
     }
 
     private Promise<StoreResult<Boolean>> listNext(String prefix, String after) {
-        return StoreResult.then(access.store().list(prefix, after, access.loop()), page -> {
+        return StoreResult.then(retrying(() -> access.store().list(prefix, after, access.loop())), page -> {
             long listedNs = access.nowNs();
             var entries = new ArrayDeque<>(page.entries());
             // an entry may need a manifest, so a page can take longer than a step
             return Steps.whileTrue(() -> !entries.isEmpty() && access.nowNs() - listedNs < DURATION_NS, () -> {
-                        cursor = new Cursor.Listed(entries.element().key());
-                        return orphans.check(image, entries.remove(), findings::add);
+                        var entry = entries.remove();
+                        cursor = new Cursor.Listed(entry.key());
+                        return retrying(() -> orphans.check(image, entry, findings::add));
                     })
                     .map(result -> {
                         if (entries.isEmpty() && !page.hasMore()) cursor = new Cursor.End();
@@ -166,7 +173,7 @@ final class VerificationStep {
         bytes += object.sizeBytes();
         Supplier<Promise<StoreResult<Boolean>>> request = query.isDeep()
                 ? () -> allOf(object.locations().stream()
-                        .map(location -> context.downloads().download(id, location, _ -> true))
+                        .map(location -> retrying(() -> context.downloads().download(id, location, _ -> true)))
                         .toList())
                 : () -> access.store()
                         .get(subject.key(), object.sizeBytes() - 1, 1, access.loop())
@@ -191,18 +198,29 @@ final class VerificationStep {
         }
     }
 
-    /// Reads an object, a second time if that fails. If it is missing or corrupt, that is a finding, and the
-    /// cursor moves past its offsets.
+    /// Reads an object. If it is missing or corrupt, that is a finding, and the cursor moves past its offsets.
     private <T> Promise<StoreResult<Boolean>> read(
             Supplier<Promise<StoreResult<T>>> request,
             Subject subject,
             Function<T, Promise<StoreResult<Boolean>>> next) {
+        return Steps.confirm(() -> retrying(request)).flatMap(result -> switch (result) {
+            case StoreResult.Success<T>(var value) -> next.apply(value);
+            case StoreResult.Failed<T>(var failure) -> Promise.completed(report(subject, failure));
+        });
+    }
+
+    private <T> Promise<StoreResult<T>> retrying(Supplier<Promise<StoreResult<T>>> request) {
+        return retrying(request, 1);
+    }
+
+    private <T> Promise<StoreResult<T>> retrying(Supplier<Promise<StoreResult<T>>> request, int attempt) {
         return request.get()
-                .flatMap(first -> first instanceof StoreResult.Success<T> ? Promise.completed(first) : request.get())
-                .flatMap(result -> switch (result) {
-                    case StoreResult.Success<T>(var value) -> next.apply(value);
-                    case StoreResult.Failed<T>(var failure) -> Promise.completed(report(subject, failure));
-                });
+                .flatMap(result -> result instanceof StoreResult.Failed<T>(var failure)
+                                && failure.kind() == StoreFailure.Kind.UNAVAILABLE
+                                && access.nowNs() - startNs < PATIENCE_NS
+                        ? access.after(access.backoffNs(Math.min(attempt, MAX_BACKOFFS)))
+                                .flatMap(_ -> retrying(request, attempt + 1))
+                        : Promise.completed(result));
     }
 
     private StoreResult<Boolean> report(Subject subject, StoreFailure failure) {
