@@ -102,7 +102,7 @@ public final class Backups {
                 || access.config().isReadOnly()
                 || access.image().clusterId().isEmpty()) return;
         isComparing = true;
-        var compared = access.holds().isCurrent()
+        var compared = access.holds().isCurrent() && access.check().mayWrite()
                 ? Steps.done()
                 : newer.find()
                         .map(result -> result.map(_ -> {
@@ -115,7 +115,8 @@ public final class Backups {
                 failedComparisons = 0;
                 return;
             }
-            if (++failedComparisons == LOGGED_FAILURES)
+            failedComparisons = access.check().mayWrite() ? failedComparisons + 1 : 1;
+            if (failedComparisons == LOGGED_FAILURES)
                 LOG.warn("the object store cannot be compared with the metadata: {}", failure.message());
             access.after(Math.min(
                             access.backoffNs(failedComparisons),

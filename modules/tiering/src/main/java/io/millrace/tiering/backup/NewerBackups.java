@@ -42,6 +42,10 @@ public final class NewerBackups {
         if (access.image().remoteLogs().isRecovering())
             return Promise.completed(StoreResult.failed(
                     StoreFailure.Kind.UNAVAILABLE, "the recovered cluster has not read its newest backup yet"));
+        // an empty listing of a folder that is not mounted yet proves nothing
+        if (!access.check().mayWrite())
+            return Promise.completed(StoreResult.failed(
+                    StoreFailure.Kind.UNAVAILABLE, access.check().status().problem()));
         return StoreResult.then(stored.listOf(access.image().clusterId()), this::newerOf)
                 .map(result -> result.map(this::report));
     }

@@ -110,7 +110,8 @@ final class Upload {
         return last.recordBytes() < context.access().config().sizes().chunkBytes() / SMALL_PART
                 && last.offsets().first() >= Math.max(segment.offsets().first(), tiers.localStartOffset())
                 && !partition.hasCorruptRecords()
-                && !last.isLost();
+                && !last.isLost()
+                && !leadership.ids().mayBeInherited(last.id());
     }
 
     /// Uploads the segment at [#endOffset], and the closed segments after it that are due too.

@@ -126,8 +126,12 @@ public final class ManifestChange {
 
     /// The new manifest does not have this page of the current manifest, although it may have its objects.
     public void drop(Page page) {
-        if (page instanceof Page.Stored stored)
-            dropped.add(ObjectKeys.of(partition, stored.ref().id(), ObjectKeys.Kind.PAGE));
+        if (page instanceof Page.Stored stored) dropList(stored.ref(), ObjectKeys.Kind.PAGE);
+    }
+
+    /// A restore adopts no manifests and pages, so that it can be repeated. A sweep tells whether there was a restore.
+    private void dropList(ObjectRef list, ObjectKeys.Kind kind) {
+        if (!ids.mayBeInherited(list.id())) dropped.add(ObjectKeys.of(partition, list.id(), kind));
     }
 
     private Promise<StoreResult<Boolean>> endLastPage() {
@@ -184,8 +188,7 @@ public final class ManifestChange {
     private void onCommitted(@Nullable ManifestSummary replaced) {
         if (replaced != null) {
             context.manifests().forget(replaced.manifest());
-            context.garbage()
-                    .retire(ObjectKeys.of(partition, replaced.manifest().id(), ObjectKeys.Kind.MANIFEST));
+            dropList(replaced.manifest(), ObjectKeys.Kind.MANIFEST);
         }
         dropped.forEach(context.garbage()::retire);
     }
