@@ -136,6 +136,9 @@ request DELETE "topics/dlq.$group"
 echo
 echo '# What is on the disks and in the object store, and a check of the objects'
 request GET storage || echo 'the cluster has no object store'
+request POST storage/flush --data '{}' || echo 'the cluster has no object store'
+request GET storage/backups || echo 'the cluster has no object store'
+request POST storage/restore --data '{"topic": "'"$topic"'"}' || echo 'only a deleted topic is restored under its own name'
 request POST storage/discard --data '{"dry_run": true}' || echo 'the cluster has no object store'
 request POST storage/verify --data '{"topic": "'"$topic"'"}' || echo 'the cluster has no object store'
 

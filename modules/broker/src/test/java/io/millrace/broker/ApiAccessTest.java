@@ -128,6 +128,18 @@ class ApiAccessTest {
         assertTrue(storageAnswer(verify).contains("has no object store"));
     }
 
+    @Test
+    void flushingAndRestoringNeedMoreRightsThanListingBackups() {
+        var restore = new StorageQuery.RestoreTopic(1, "salaries", "mine", null, false);
+        replaceAcls(allow(List.of(ApiRights.right(Operation.DESCRIBE, ResourceType.CLUSTER))));
+        assertTrue(storageAnswer(new StorageQuery.ListBackups()).contains("has no object store"));
+        for (var query : List.of(restore, new StorageQuery.Flush(1), new StorageQuery.Upload(List.of())))
+            assertTrue(storageAnswer(query).contains("needs the right to alter the cluster"));
+
+        replaceAcls(allow(List.of(ApiRights.right(Operation.ALL, ResourceType.CLUSTER))));
+        assertTrue(storageAnswer(restore).contains("needs the rights to read salaries"));
+    }
+
     private String storageAnswer(StorageQuery query) {
         var api = ApiKeys.LIST_PARTITION_REASSIGNMENTS;
         var client = new TestConnection(fixture.loops.getFirst());

@@ -97,4 +97,16 @@ public interface Disk {
 
     /// Locks the file against other processes until the result is closed. Empty when it is locked already.
     Optional<Closeable> tryLock(Path file) throws IOException;
+
+    /// Creates a file and removes its name, so that it is gone when it is closed.
+    default DiskFile openUnnamed(Path path) throws IOException {
+        var file = openToAppend(path);
+        try {
+            delete(path);
+            return file;
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+    }
 }

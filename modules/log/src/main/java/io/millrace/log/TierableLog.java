@@ -128,13 +128,6 @@ public final class TierableLog {
     public DiskFile createScratchFile(String name) throws IOException {
         var disk = components.partitionDir().disk();
         var path = components.partitionDir().logDir().path().resolve(name);
-        var file = disk.openToAppend(path);
-        try {
-            disk.delete(path);
-            return file;
-        } catch (IOException e) {
-            file.close();
-            throw e;
-        }
+        return disk.openUnnamed(path);
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.node;
 import io.millrace.broker.UserRequestHandler;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
+import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.disk.LocalDisk;
 import io.millrace.http.PrometheusMetrics;
@@ -49,6 +50,7 @@ import io.millrace.node.recovery.RecoveryParticipant;
 import io.millrace.node.restore.BackupWait;
 import io.millrace.node.restore.Restore;
 import io.millrace.node.restore.RestoreOptions;
+import io.millrace.node.restore.ShutdownFlush;
 import io.millrace.node.startup.AccessControlCheck;
 import io.millrace.node.startup.Administrator;
 import io.millrace.node.startup.CloseableStack;
@@ -357,6 +359,14 @@ final class NodeServer implements AutoCloseable {
         listeners.requireFree();
         restore.takeOver(identity.clusterId());
         restore.finish(quorum, loops.control());
+        var stopReason = quorum.peers().removed();
+        resources.push(() -> {
+            var runtime = broker.tiering();
+            if (runtime != null
+                    && !config.values().get(ObjectStoreSettings.READ_ONLY)
+                    && !recovered.isDone()
+                    && !stopReason.isDone()) new ShutdownFlush(runtime, quorum, config.nodeId()).run();
+        });
         resources.push(listeners.open(loops, broker, rates, currentValues, passwordChecks));
         peerNetwork.registerHandler(PeerApi.USER_REQUEST, new UserRequestHandler(broker.frameHandler()));
         var sessions = http.sessions(listeners, monitoring.tls(), currentValues, passwordChecks, passwordKey);
@@ -383,7 +393,6 @@ final class NodeServer implements AutoCloseable {
                 config.dataDir(),
                 tiering.map(setup -> setup.store().location()).orElse(""),
                 configs.serverValues(quorum.image()).get(ServerSettings.AUTO_CREATE_TOPICS));
-        var stopReason = quorum.peers().removed();
         peerNetwork.conflict().whenDetected(stopReason::complete);
         recovery.markServing();
 

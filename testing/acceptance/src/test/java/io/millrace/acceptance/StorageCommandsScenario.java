@@ -134,6 +134,37 @@ class StorageCommandsScenario {
     }
 
     @Test
+    @Tag("full")
+    void theApiAndTheConsoleFlushAndRestore() {
+        var api = HttpApi.of(node);
+        Millrace.run(node.bootstrap(), "produce", "notes", "a", "b");
+        api.expect(200, "POST", "storage/flush", "{}");
+        try (var browser = Browser.open()) {
+            browser.open(node.httpUri("/#/storage"));
+            browser.awaitText("table", "notes");
+            browser.clickText("Flush");
+            browser.awaitText("main [role=status]", "and took the backup");
+            browser.clickText("Restore a topic");
+            browser.awaitText("dialog", "New name");
+            browser.type("[name=topic]", "notes");
+            browser.type("[name=as]", "old-notes");
+            browser.clickText("Restore");
+            browser.awaitText("main [role=status]", "Restored old-notes");
+        }
+
+        assertEquals(2, TestTopics.readCommitted(node.bootstrap(), "old-notes").size());
+        assertTrue(api.get("storage/backups").at("/backups/0/time_ms").asLong() > 0);
+        var again = "{\"topic\": \"notes\", \"as\": \"more-notes\", \"job\": 1}";
+        Await.until(
+                "the restore",
+                () -> api.expect(200, "POST", "storage/restore", again)
+                        .at("/done")
+                        .asBoolean());
+        api.expect(409, "POST", "storage/restore", "{\"topic\": \"notes\"}");
+        api.expect(404, "POST", "storage/restore", "{\"topic\": \"nowhere\"}");
+    }
+
+    @Test
     void whatDoesNotExistCannotBeVerified() {
         CliRun.at(node.bootstrap(), new byte[0], "storage", "verify", "nowhere").exits(4);
         HttpApi.of(node).expect(404, "POST", "storage/verify", "{\"topic\": \"nowhere\"}");

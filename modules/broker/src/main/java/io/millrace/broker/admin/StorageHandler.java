@@ -6,11 +6,13 @@ import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
+import io.millrace.request.Access;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.tiering.report.StorageQueries;
 import io.millrace.wire.StorageField;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -51,13 +53,37 @@ public final class StorageHandler
         } catch (UnreadableRecordException e) {
             return Promise.completed(new StorageAnswer.Failed(Errors.INVALID_REQUEST, String.valueOf(e.getMessage())));
         }
-        if (query instanceof StorageQuery.Verify && !context.access().allowsInCluster(Operation.ALTER))
-            return Promise.completed(new StorageAnswer.Failed(
-                    Errors.CLUSTER_AUTHORIZATION_FAILED,
-                    "verifying the object store needs the right to alter the cluster"));
-        if (query instanceof StorageQuery.Discard && !context.access().allowsInCluster(Operation.ALTER))
-            return Promise.completed(new StorageAnswer.Failed(
-                    Errors.CLUSTER_AUTHORIZATION_FAILED, "discarding objects needs the right to alter the cluster"));
-        return queries.answer(context.shard(), query);
+        var refusal = checkRights(context.access(), query);
+        return refusal.isPresent() ? Promise.completed(refusal.get()) : queries.answer(context.shard(), query);
+    }
+
+    private static Optional<StorageAnswer> checkRights(Access access, StorageQuery query) {
+        return switch (query) {
+            case StorageQuery.Status _, StorageQuery.ListBackups _ -> Optional.empty();
+            case StorageQuery.Verify _ -> checkAlter(access, "verifying the object store");
+            case StorageQuery.Discard _ -> checkAlter(access, "discarding objects");
+            case StorageQuery.Flush _, StorageQuery.Upload _ -> checkAlter(access, "flushing");
+            case StorageQuery.RestoreTopic restore ->
+                checkAlter(access, "restoring a topic").or(() -> checkTopics(access, restore));
+        };
+    }
+
+    private static Optional<StorageAnswer> checkAlter(Access access, String action) {
+        return access.allowsInCluster(Operation.ALTER)
+                ? Optional.empty()
+                : Optional.of(new StorageAnswer.Failed(
+                        Errors.CLUSTER_AUTHORIZATION_FAILED, action + " needs the right to alter the cluster"));
+    }
+
+    /// A restore reveals the old records of one topic in another topic.
+    private static Optional<StorageAnswer> checkTopics(Access access, StorageQuery.RestoreTopic restore) {
+        boolean mayCreate =
+                access.allowsInCluster(Operation.CREATE) || access.allowsForTopic(Operation.CREATE, restore.newName());
+        return mayCreate && access.allowsForTopic(Operation.READ, restore.topic())
+                ? Optional.empty()
+                : Optional.of(new StorageAnswer.Failed(
+                        Errors.CLUSTER_AUTHORIZATION_FAILED,
+                        "this restore needs the rights to read %s and to create %s"
+                                .formatted(restore.topic(), restore.newName())));
     }
 }

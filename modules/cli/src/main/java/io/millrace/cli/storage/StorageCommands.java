@@ -5,6 +5,12 @@ import picocli.CommandLine.Command;
 /// The command group `millrace storage`.
 @Command(
         name = "storage",
-        description = "Show and verify what is in the object store.",
-        subcommands = {StorageStatusCommand.class, StorageVerify.class, StorageDiscard.class})
+        description = "Show, verify and flush what is in the object store.",
+        subcommands = {
+            StorageStatusCommand.class,
+            StorageFlush.class,
+            StorageBackups.class,
+            StorageVerify.class,
+            StorageDiscard.class
+        })
 public final class StorageCommands {}

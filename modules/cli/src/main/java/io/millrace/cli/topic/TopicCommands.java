@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
             TopicCancelDelayed.class,
             DelayedCommands.class,
             TopicDelete.class,
+            TopicRestoreCommand.class,
             ViewCommands.class
         })
 public final class TopicCommands {}

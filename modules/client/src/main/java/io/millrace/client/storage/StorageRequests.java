@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -27,6 +28,8 @@ public final class StorageRequests {
     /// A step takes two seconds, and may then wait for a slow store.
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
 
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(15);
+    private static final int POLLS_PER_REPORT = 3;
     private static final int METADATA_VERSION = 12;
     private static final String SUBJECT = "the object store";
 
@@ -36,8 +39,8 @@ public final class StorageRequests {
         this.kafka = kafka;
     }
 
-    /// Asks every node that is up.
-    public StorageStatus status() throws IOException, InterruptedException {
+    /// The nodes that are up, in the order of their ids.
+    private List<Integer> nodeIds() throws IOException, InterruptedException {
         var request = new MetadataRequestData().setTopics(List.of());
         var brokers = kafka.send(
                         kafka.nodeId(),
@@ -47,9 +50,14 @@ public final class StorageRequests {
                         MetadataResponseData.class,
                         STATUS_TIMEOUT)
                 .brokers();
+        return brokers.stream().map(broker -> broker.nodeId()).sorted().toList();
+    }
+
+    /// Asks every node that is up.
+    public StorageStatus status() throws IOException, InterruptedException {
         var nodes = new ArrayList<StorageAnswer.NodeStatus>();
         var silent = new ArrayList<Integer>();
-        for (int node : brokers.stream().map(broker -> broker.nodeId()).sorted().toList()) {
+        for (int node : nodeIds()) {
             try {
                 ask(node, new StorageQuery.Status(), STATUS_TIMEOUT)
                         .ifPresentOrElse(
@@ -63,10 +71,46 @@ public final class StorageRequests {
 
     /// One step of a verification, at any node.
     public StorageAnswer.Verified verify(StorageQuery.Verify step) throws IOException, InterruptedException {
-        return (StorageAnswer.Verified) ask(kafka.nodeId(), step, STEP_TIMEOUT)
+        return (StorageAnswer.Verified) require(kafka.nodeId(), step);
+    }
+
+    /// The backups in the store.
+    public StorageAnswer.BackupList backups() throws IOException, InterruptedException {
+        return (StorageAnswer.BackupList) require(kafka.nodeId(), new StorageQuery.ListBackups());
+    }
+
+    /// Starts a job unless it runs, and waits up to a second for its end. The first node that responds runs it, so
+    /// all clients find it. If that node stops, the next node begins the job again.
+    public <P extends StorageAnswer.Progress> P poll(StorageQuery.Job job, Class<P> type)
+            throws IOException, InterruptedException {
+        var failure = new UnansweredException("no node is up");
+        for (int node : nodeIds()) {
+            try {
+                return type.cast(require(node, job));
+            } catch (UnansweredException e) {
+                failure = e;
+            }
+        }
+        throw failure;
+    }
+
+    /// Runs a job to its end.
+    ///
+    /// @param onProgress called every few seconds
+    public <P extends StorageAnswer.Progress> P await(StorageQuery.Job job, Class<P> type, Consumer<P> onProgress)
+            throws IOException, InterruptedException {
+        for (int polls = 0; ; polls++) {
+            var progress = poll(job, type);
+            if (progress.isDone()) return progress;
+            if (polls % POLLS_PER_REPORT == 0) onProgress.accept(progress);
+        }
+    }
+
+    private StorageAnswer require(int node, StorageQuery query) throws IOException, InterruptedException {
+        return ask(node, query, query instanceof StorageQuery.Job ? POLL_TIMEOUT : STEP_TIMEOUT)
                 .orElseThrow(() -> ClientException.refused(
                         Errors.UNSUPPORTED_VERSION,
-                        Optional.of("node %d is of a release without object storage".formatted(kafka.nodeId())),
+                        Optional.of("node %d is of a release without object storage".formatted(node)),
                         SUBJECT));
     }
 

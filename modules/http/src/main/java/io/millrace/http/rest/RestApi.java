@@ -11,6 +11,7 @@ import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.NodeFetches;
 import io.millrace.client.share.ShareClient;
 import io.millrace.http.rest.cluster.ActivityRoutes;
+import io.millrace.http.rest.cluster.BackupRoutes;
 import io.millrace.http.rest.cluster.ClusterChangeRoutes;
 import io.millrace.http.rest.cluster.ClusterRoutes;
 import io.millrace.http.rest.cluster.MovesRoute;
@@ -163,6 +164,9 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("GET", "topics/{topic}/why", none, ActivityRoutes::whyTopic);
         routes.add("GET", "transactions", none, TransactionsRoute::list);
         routes.add("GET", "storage", none, StorageRoutes::status);
+        routes.add("GET", "storage/backups", none, BackupRoutes::list);
+        routes.add("POST", "storage/flush", none, BackupRoutes::flush);
+        routes.add("POST", "storage/restore", none, BackupRoutes::restore);
         routes.add("POST", "storage/verify", none, StorageRoutes::verify);
         routes.add("POST", "storage/discard", none, StorageRoutes::discard);
         LinkRoutes.addTo(routes);

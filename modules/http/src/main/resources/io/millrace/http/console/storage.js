@@ -2,6 +2,7 @@
 
 import {h, every, replace} from './dom.js';
 import {get, send} from './api.js';
+import {backupButtons} from './backups.js';
 import {Table} from './table.js';
 import {bytes, count, duration, plural} from './format.js';
 import {command} from './command.js';
@@ -13,6 +14,7 @@ export async function show(container, {signal, fail}) {
   const summary = h('div');
   const verification = h('div', {role: 'status'});
   const button = h('button', {type: 'button', hidden: true, click: () => verify(button, verification, signal)}, 'Verify the store');
+  const buttons = [...backupButtons(verification, signal), button];
   const size = (name, field) => ({name, number: true, sort: topic => topic[field], cell: topic => bytes(topic[field])});
   const table = new Table({
     label: 'Storage by topic',
@@ -29,10 +31,10 @@ export async function show(container, {signal, fail}) {
         cell: topic => topic.upload_lag_ms < 1000 ? '–' : duration(topic.upload_lag_ms / 1000)},
     ],
   });
-  container.append(h('div', {class: 'title'}, h('h1', null, 'Storage'), button), summary, verification, table.element);
+  container.append(h('div', {class: 'title'}, h('h1', null, 'Storage'), h('div', {class: 'actions'}, buttons)), summary, verification, table.element);
   await every(5, signal, async () => {
     const status = await get('storage', {}, signal);
-    button.hidden = status.location === null;
+    for (const each of buttons) each.hidden = status.location === null || (status.read_only && each !== button);
     replace(summary, problems(status), status.location === null ? withoutStore() : facts(status));
     table.update(status.topics);
   }, fail);

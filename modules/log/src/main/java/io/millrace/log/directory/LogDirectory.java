@@ -2,6 +2,7 @@ package io.millrace.log.directory;
 
 import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.Disk;
+import io.millrace.disk.DiskFile;
 import io.millrace.disk.DiskSpace;
 import io.millrace.disk.FileCountingDisk;
 import io.millrace.disk.FileIoExecutor;
@@ -177,6 +178,13 @@ public final class LogDirectory implements AutoCloseable {
 
     public Path dir() {
         return dir;
+    }
+
+    /// A file without a name. Blocks.
+    ///
+    /// @param name what the file is called for a moment; no other thread may use it meanwhile
+    public DiskFile createScratchFile(String name) throws IOException {
+        return disk.openUnnamed(dir.resolve(name));
     }
 
     Disk disk() {

@@ -20,6 +20,7 @@ import io.millrace.metadata.image.MetadataRecord.TopicTombstone;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.RemoteLogs;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
@@ -108,6 +109,7 @@ public final class AdoptedTopics {
                 image.topic(resource.name())
                         .map(Topic::id)
                         .filter(image.remoteLogs().awaitingBackup()::contains)
+                        .filter(id -> !ReservedTopics.contains(image, id))
                         .ifPresent(id -> records.add(new BackupAwaited(id, false)));
         return records;
     }
@@ -124,7 +126,8 @@ public final class AdoptedTopics {
         long nowMs = Math.max(logs.clock().nowMs(), backupClockMs) + 1;
         records.add(new StoreClockSet(logs.clock().merge(new StoreClock(nowMs, 0, 0))));
         records.add(new RecoveryIndexSet(RemoteLogs.NO_RECOVERY));
-        for (var topic : logs.awaitingBackup()) records.add(new BackupAwaited(topic, false));
+        for (var topic : logs.awaitingBackup())
+            if (!ReservedTopics.contains(image, topic)) records.add(new BackupAwaited(topic, false));
         var isrRules = new LeaderAndIsrRules(image.after(records, image.index()));
         records.addAll(isrRules.applyToAll(isrRules::withCurrentNodes));
         return records;

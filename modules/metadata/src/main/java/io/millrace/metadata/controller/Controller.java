@@ -93,6 +93,8 @@ public final class Controller {
             case CreateTopics create -> topicCreation.create(image, create);
             case AddDeadLetterSources add -> deadLetterSources.add(image, add);
             case ReportScannedDeadLetters report -> DeadLetterSourceRules.onScanned(image, report);
+            case TopicCommand.ReserveTopic reserve -> TopicRestoreRules.reserve(image, reserve, topicCreation);
+            case TopicCommand.FillTopic fill -> TopicRestoreRules.fill(image, fill);
             case DeleteTopics delete -> TopicDeletion.delete(image, delete);
             case CreatePartitions create -> PartitionCreation.create(image, create);
             case AlterConfigs alter ->

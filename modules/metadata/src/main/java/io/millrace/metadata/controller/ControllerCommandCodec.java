@@ -92,6 +92,7 @@ public final class ControllerCommandCodec {
             case ReportLostReplicas _, ReportReturnedReplicas _ -> ClusterLevel.LOG_DIRECTORIES;
             case AddDeadLetterSources _, ReportScannedDeadLetters _ -> ClusterLevel.PROVENANCE;
             case RequestComparison _, ElectByLogs _ -> ClusterLevel.VERIFIED_REPLICAS;
+            case TopicCommand.ReserveTopic _, TopicCommand.FillTopic _ -> ClusterLevel.CONSISTENT_BACKUPS;
             case LinkCommand _ -> ClusterLevel.LINKS;
             case StoreCommand _ -> ClusterLevel.OBJECT_STORAGE;
             case ElectLeaders election
@@ -170,6 +171,15 @@ public final class ControllerCommandCodec {
                 yield 10;
             }
             case HashImage() -> 11;
+            case TopicCommand.ReserveTopic(var creation) -> {
+                writeCreation(creation, out);
+                yield 70;
+            }
+            case TopicCommand.FillTopic(var topic, var source) -> {
+                out.uuid(topic);
+                out.bytes(ByteBuffer.wrap(MetadataRecordCodec.encode(source)));
+                yield 71;
+            }
             case CreateTopics create -> {
                 writeCreation(create, out);
                 yield 12;
@@ -370,6 +380,8 @@ public final class ControllerCommandCodec {
             case 35 -> new ElectByLogs(in.list(() -> CommandValueCodecs.comparedLogs(in)));
             case 42 -> new UpdateRemoteLogs(in.number(), in.list(() -> CommandValueCodecs.remoteLogChange(in)));
             case 43 -> new AdvanceStoreClock(RemoteLogCodec.clock(in));
+            case 70 -> new TopicCommand.ReserveTopic(createTopics(in));
+            case 71 -> new TopicCommand.FillTopic(in.uuid(), MetadataRecordCodec.decode(in.bytes()));
             case 44 -> new StoreCommand.CompleteRestore();
             case 45 -> new StoreCommand.FollowTopics(MetadataRecordCodec.decode(in.bytes()));
             case 46 -> new StoreCommand.AdoptTopics(MetadataRecordCodec.decode(in.bytes()));

@@ -12,6 +12,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.metadata.placement.NodeFitness;
@@ -139,6 +140,8 @@ public final class LeaderElections {
                 ? state.hasLeader()
                 : state.leader() == state.replicas().getFirst() && !reports.isOnFullDisk(state.leader());
         if (isNotNeeded && !needsRelief) return failed(partition, Errors.ELECTION_NOT_NEEDED);
+        if (ReservedTopics.contains(image, topic.id()))
+            return new ElectedLeader(partition, Errors.ELIGIBLE_LEADERS_NOT_AVAILABLE, "The topic is being restored.");
         if (image.remoteLogs().awaitingBackup().contains(topic.id()))
             return new ElectedLeader(
                     partition,

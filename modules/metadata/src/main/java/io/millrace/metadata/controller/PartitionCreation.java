@@ -10,6 +10,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MinInSyncReplicas;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,8 @@ final class PartitionCreation {
         if (topic == null)
             return new GrownTopic(
                     requested.topic(), Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_OR_PARTITION.message());
+        if (ReservedTopics.contains(image, topic.id()))
+            return new GrownTopic(topic.name(), Errors.INVALID_REQUEST, "The topic is being restored.");
         // the store may have records of the new partitions
         if (image.remoteLogs().awaitingBackup().contains(topic.id()))
             return new GrownTopic(

@@ -2,6 +2,7 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
 import io.millrace.metadata.image.DeadLetterSource;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.model.access.Client;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +103,22 @@ public sealed interface TopicCommand extends ControllerCommand {
     record ReportScannedDeadLetters(Uuid topic, int partition, List<String> claimed) implements TopicCommand {
         public ReportScannedDeadLetters {
             claimed = List.copyOf(claimed);
+        }
+    }
+
+    /// Creates one of the [io.millrace.metadata.image.ReservedTopics]. A reserved topic of that name stays if it
+    /// has the same source, and is replaced otherwise. Response: [ControllerResponse.Done], or a refusal.
+    ///
+    /// @param creation of this one topic
+    record ReserveTopic(CreateTopics creation) implements TopicCommand {}
+
+    /// Gives a reserved topic its records and its leaders. The responses are those of [ReserveTopic].
+    ///
+    /// @param source builds an image with this topic: its leader epochs, remote logs and sources of dead letters
+    record FillTopic(Uuid topic, List<MetadataRecord> source) implements TopicCommand {
+
+        public FillTopic {
+            source = List.copyOf(source);
         }
     }
 

@@ -90,7 +90,7 @@ public final class RemoteLogs {
     }
 
     /// While [#isRecovering], the topics whose remote logs may be out of date, in the order of their ids. No
-    /// leaders are elected for them.
+    /// leaders are elected for them. At any time, also the [ReservedTopics].
     public Set<Uuid> awaitingBackup() {
         return awaitingBackup;
     }

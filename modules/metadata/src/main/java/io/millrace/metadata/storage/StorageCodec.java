@@ -4,12 +4,14 @@ import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.RemoteLogCodec;
 import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.model.PartitionId;
 import io.millrace.model.storage.PartitionStorage;
 import io.millrace.model.storage.PartitionStorage.Tiering;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageFinding;
 import io.millrace.model.storage.StorageFinding.Kind;
 import io.millrace.model.storage.StorageQuery;
+import io.millrace.model.storage.UploadProgress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -30,6 +32,26 @@ public final class StorageCodec {
         var out = new FieldWriter();
         int type = switch (query) {
             case StorageQuery.Status() -> 1;
+            case StorageQuery.ListBackups() -> 4;
+            case StorageQuery.Flush(long id) -> {
+                out.number(id);
+                yield 5;
+            }
+            case StorageQuery.Upload(var targets) -> {
+                out.list(targets, target -> {
+                    write(target.partition(), out);
+                    out.number(target.endOffset());
+                });
+                yield 6;
+            }
+            case StorageQuery.RestoreTopic restore -> {
+                out.number(restore.id());
+                out.text(restore.topic());
+                out.text(restore.newName());
+                out.optional(restore.atMs(), out::number);
+                out.flag(restore.isUnadopted());
+                yield 7;
+            }
             case StorageQuery.Verify(var topic, boolean isDeep, var cursor) -> {
                 out.text(topic);
                 out.flag(isDeep);
@@ -50,6 +72,14 @@ public final class StorageCodec {
     public static StorageQuery decodeQuery(ByteBuffer bytes) {
         return QUERY.decode(bytes, (type, in) -> switch (type) {
             case 1 -> new StorageQuery.Status();
+            case 4 -> new StorageQuery.ListBackups();
+            case 5 -> new StorageQuery.Flush(in.longNumber());
+            case 6 ->
+                new StorageQuery.Upload(
+                        in.list(() -> new StorageQuery.Upload.Target(partitionId(in), in.longNumber())));
+            case 7 ->
+                new StorageQuery.RestoreTopic(
+                        in.longNumber(), in.text(), in.text(), in.optional(in::longNumber), in.flag());
             case 2 -> new StorageQuery.Verify(in.text(), in.flag(), in.text());
             case 3 -> new StorageQuery.Discard(in.text(), in.flag(), in.flag());
             default -> throw QUERY.unknownTypeError(type);
@@ -69,6 +99,26 @@ public final class StorageCodec {
                 out.list(findings, finding -> write(finding, out));
                 out.text(cursor);
                 yield 2;
+            }
+            case StorageAnswer.BackupList(var owner, var points) -> {
+                out.text(owner);
+                out.list(points, point -> {
+                    out.text(point.clusterId());
+                    out.number(point.wallMs());
+                });
+                yield 5;
+            }
+            case StorageAnswer.Uploading(var partitions) -> {
+                out.list(partitions, partition -> write(partition, out));
+                yield 6;
+            }
+            case StorageAnswer.Flushed flushed -> {
+                write(flushed, out);
+                yield 7;
+            }
+            case StorageAnswer.RestoredTopic restored -> {
+                write(restored, out);
+                yield 8;
             }
             case StorageAnswer.Failed(var code, var reason) -> {
                 out.number(code.code());
@@ -103,6 +153,28 @@ public final class StorageCodec {
                         in.text());
             case 3 -> new StorageAnswer.Failed(Errors.forCode((short) in.number()), in.text());
             case 4 -> new StorageAnswer.Discarded(in.number(), in.longNumber(), in.longNumber(), in.longNumber());
+            case 5 ->
+                new StorageAnswer.BackupList(
+                        in.text(), in.list(() -> new StorageAnswer.BackupList.Point(in.text(), in.longNumber())));
+            case 6 ->
+                new StorageAnswer.Uploading(in.list(
+                        () -> new UploadProgress(partitionId(in), in.longNumber(), in.longNumber(), in.text())));
+            case 7 ->
+                new StorageAnswer.Flushed(
+                        in.flag(),
+                        in.longNumber(),
+                        in.longNumber(),
+                        in.longNumber(),
+                        in.list(in::text),
+                        in.list(in::text));
+            case 8 ->
+                new StorageAnswer.RestoredTopic(
+                        in.flag(),
+                        in.longNumber(),
+                        in.longNumber(),
+                        in.longNumber(),
+                        in.list(() -> RemoteLogCodec.offsets(in)),
+                        in.list(in::text));
             default -> throw ANSWER.unknownTypeError(type);
         });
     }
@@ -158,6 +230,35 @@ public final class StorageCodec {
         out.text(finding.key());
         out.number(finding.sizeBytes());
         out.text(finding.detail());
+    }
+
+    private static void write(UploadProgress progress, FieldWriter out) {
+        write(progress.partition(), out);
+        numbers(out, progress.targetOffset(), progress.firstOffset());
+        out.text(progress.problem());
+    }
+
+    private static void write(StorageAnswer.Flushed flushed, FieldWriter out) {
+        out.flag(flushed.isDone());
+        numbers(out, flushed.uploadedRecords(), flushed.pendingRecords(), flushed.backupWallMs());
+        out.list(flushed.notTiered(), out::text);
+        out.list(flushed.problems(), out::text);
+    }
+
+    private static void write(StorageAnswer.RestoredTopic restored, FieldWriter out) {
+        out.flag(restored.isDone());
+        numbers(out, restored.backupWallMs(), restored.copiedBytes(), restored.totalBytes());
+        out.list(restored.partitions(), offsets -> RemoteLogCodec.write(offsets, out));
+        out.list(restored.warnings(), out::text);
+    }
+
+    private static void write(PartitionId partition, FieldWriter out) {
+        out.uuid(partition.topicId());
+        out.count(partition.index());
+    }
+
+    private static PartitionId partitionId(FieldReader in) {
+        return new PartitionId(in.uuid(), in.unsignedNumber());
     }
 
     private static void numbers(FieldWriter out, long... values) {

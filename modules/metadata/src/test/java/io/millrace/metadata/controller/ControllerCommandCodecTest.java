@@ -244,6 +244,9 @@ class ControllerCommandCodecTest {
             new StoreCommand.CompleteRestore(),
             new StoreCommand.AdoptTopics(List.of(new MetadataRecord.TopicTombstone(ID))),
             new StoreCommand.CompleteRecovery(7),
+            new TopicCommand.ReserveTopic(
+                    new TopicCommand.CreateTopics(List.of(), new TopicCommand.CreationDefaults(1, 2), 3, false)),
+            new TopicCommand.FillTopic(ID, List.of(new MetadataRecord.TopicCreated(ID, "orders"))),
             new LinkCommand.CreateLink(LinkSamples.LINK),
             new LinkCommand.AlterLink(ID, LinkSamples.SPEC, "s"),
             new LinkCommand.PauseLink(ID),

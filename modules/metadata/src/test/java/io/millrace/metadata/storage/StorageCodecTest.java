@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
 import io.millrace.model.storage.PartitionStorage;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageFinding;
 import io.millrace.model.storage.StorageQuery;
+import io.millrace.model.storage.UploadProgress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +23,12 @@ class StorageCodecTest {
     void queriesAreDecodedAsEncoded() {
         for (var query : List.of(
                 new StorageQuery.Status(),
+                new StorageQuery.ListBackups(),
+                new StorageQuery.Flush(-7),
+                new StorageQuery.RestoreTopic(1, "a", "b", 2L, false),
+                new StorageQuery.RestoreTopic(1, "a", "b", null, true),
+                new StorageQuery.Upload(
+                        List.of(new StorageQuery.Upload.Target(new PartitionId(new Uuid(1, 2), 3), Long.MAX_VALUE))),
                 new StorageQuery.Discard("orders", true, false),
                 new StorageQuery.Verify("orders", true, "listed/ä")))
             assertEquals(query, StorageCodec.decodeQuery(ByteBuffer.wrap(StorageCodec.encode(query))));
@@ -35,6 +44,11 @@ class StorageCodecTest {
                 new StorageAnswer.Verified(
                         1, 2, List.of(new StorageFinding(StorageFinding.Kind.CORRUPT, "key", 3, "why")), "next"),
                 new StorageAnswer.Discarded(1, 2, 3, 4),
+                new StorageAnswer.BackupList("a", List.of(new StorageAnswer.BackupList.Point("b", 1))),
+                new StorageAnswer.Uploading(
+                        List.of(new UploadProgress(new PartitionId(new Uuid(1, 2), 3), 4, 5, "why"))),
+                new StorageAnswer.Flushed(true, 1, 2, 3, List.of("a"), List.of("b")),
+                new StorageAnswer.RestoredTopic(true, 1, 2, 3, List.of(new OffsetRange(4, 5)), List.of("a")),
                 new StorageAnswer.Failed(Errors.KAFKA_STORAGE_ERROR, "why"));
         for (var answer : answers)
             assertEquals(answer, StorageCodec.decodeAnswer(ByteBuffer.wrap(StorageCodec.encode(answer))));

@@ -1,5 +1,6 @@
 package io.millrace.model.storage;
 
+import io.millrace.model.OffsetRange;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -68,6 +69,68 @@ public sealed interface StorageAnswer {
 
         public Verified {
             findings = List.copyOf(findings);
+        }
+    }
+
+    /// @param owner  the cluster that owns the store; empty if none does
+    /// @param points the oldest first
+    record BackupList(String owner, List<Point> points) implements StorageAnswer {
+
+        /// A backup, and the cluster that has taken it.
+        public record Point(String clusterId, long wallMs) {}
+
+        public BackupList {
+            points = List.copyOf(points);
+        }
+    }
+
+    /// @param partitions those of a [StorageQuery.Upload] that the node leads
+    record Uploading(List<UploadProgress> partitions) implements StorageAnswer {
+
+        public Uploading {
+            partitions = List.copyOf(partitions);
+        }
+    }
+
+    /// How far a [StorageQuery.Job] is.
+    sealed interface Progress extends StorageAnswer {
+
+        boolean isDone();
+    }
+
+    /// @param pendingRecords the number of offsets that are not uploaded, where the leader has responded
+    /// @param backupWallMs   of the backup that names the uploads; 0 if there is none
+    /// @param notTiered      the topics whose records do not belong in the store
+    /// @param problems       what could not be flushed, and why
+    record Flushed(
+            boolean isDone,
+            long uploadedRecords,
+            long pendingRecords,
+            long backupWallMs,
+            List<String> notTiered,
+            List<String> problems)
+            implements Progress {
+
+        public Flushed {
+            notTiered = List.copyOf(notTiered);
+            problems = List.copyOf(problems);
+        }
+    }
+
+    /// @param backupWallMs of the backup that has the topic; 0 until it is found
+    /// @param partitions   the offsets of each; empty until they are known
+    record RestoredTopic(
+            boolean isDone,
+            long backupWallMs,
+            long copiedBytes,
+            long totalBytes,
+            List<OffsetRange> partitions,
+            List<String> warnings)
+            implements Progress {
+
+        public RestoredTopic {
+            partitions = List.copyOf(partitions);
+            warnings = List.copyOf(warnings);
         }
     }
 

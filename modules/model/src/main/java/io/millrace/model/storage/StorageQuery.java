@@ -1,5 +1,9 @@
 package io.millrace.model.storage;
 
+import io.millrace.model.PartitionId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /// A question to one node about the object store.
 public sealed interface StorageQuery {
 
@@ -19,4 +23,34 @@ public sealed interface StorageQuery {
     /// @param isDeep download all records, and verify their checksums
     /// @param cursor empty for the first step, else [StorageAnswer.Verified#cursor] of the step before
     record Verify(String topic, boolean isDeep, String cursor) implements StorageQuery {}
+
+    /// The backups of all clusters in the store.
+    record ListBackups() implements StorageQuery {}
+
+    /// Starts work that goes on in the background. Repeated at the same node, it asks how far that work is.
+    sealed interface Job extends StorageQuery {}
+
+    /// Uploads the committed records of the whole cluster, and takes a backup.
+    ///
+    /// @param id random, chosen by the client
+    record Flush(long id) implements Job {}
+
+    /// Creates the topic `newName` from the newest backup that has `topic`.
+    ///
+    /// @param id          random, chosen by the client
+    /// @param atMs        later backups and uploads are passed over; null for no limit
+    /// @param isUnadopted take the records that are not in the history of this cluster
+    record RestoreTopic(
+            long id, String topic, String newName, @Nullable Long atMs, boolean isUnadopted) implements Job {}
+
+    /// The node that runs a [Flush] asks a leader to upload records at once.
+    record Upload(List<Target> targets) implements StorageQuery {
+
+        /// @param endOffset may be beyond the end of the log
+        public record Target(PartitionId partition, long endOffset) {}
+
+        public Upload {
+            targets = List.copyOf(targets);
+        }
+    }
 }

@@ -1,5 +1,6 @@
 package io.millrace.tiering.access;
 
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.store.Listing;
@@ -40,6 +41,11 @@ public final class Holds {
     public void onCompared(@Nullable Instant newer) {
         newerBackup = newer;
         isCompared = true;
+    }
+
+    /// Whether a backup is known to be newer than the metadata.
+    public boolean isBehind() {
+        return newerBackup != null;
     }
 
     /// A backup has appeared that this node's image does not explain.
@@ -144,7 +150,12 @@ public final class Holds {
                             newer.truncatedTo(ChronoUnit.SECONDS),
                             access.store().location());
         var holds = all();
-        if (holds.isEmpty()) return "";
+        if (holds.isEmpty())
+            return ReservedTopics.findAny(access.image())
+                    .map(topic ->
+                            "nothing is deleted there while the topic %s is restored. If that was interrupted, repeat `millrace topic restore`, or delete that topic"
+                                    .formatted(topic.name()))
+                    .orElse("");
         return "nothing is deleted there, because " + holds.getFirst().describe(access.image())
                 + (holds.size() > 1 ? ". Further holds: " + (holds.size() - 1) : "");
     }

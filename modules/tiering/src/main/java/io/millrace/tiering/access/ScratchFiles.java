@@ -1,6 +1,7 @@
 package io.millrace.tiering.access;
 
 import io.millrace.disk.DiskFile;
+import io.millrace.log.directory.LogDirectory;
 import io.millrace.replica.Partition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,10 +30,21 @@ public final class ScratchFiles {
 
     /// Runs on the loop.
     public Creation next(Partition partition) {
-        var name = ".scratch-%d-%d".formatted(loopIndex, nextName);
-        nextName = (nextName + 1) % NAMES;
+        var name = nextName();
         var local = partition.tiers().local();
         return () -> local.createScratchFile(name);
+    }
+
+    /// The same for a partition that this node need not have.
+    public Creation next(LogDirectory directory) {
+        var name = nextName();
+        return () -> directory.createScratchFile(name);
+    }
+
+    private String nextName() {
+        var name = ".scratch-%d-%d".formatted(loopIndex, nextName);
+        nextName = (nextName + 1) % NAMES;
+        return name;
     }
 
     /// Writes the remaining bytes without consuming them. Blocks.

@@ -3,6 +3,7 @@ package io.millrace.tiering.access;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
@@ -73,9 +74,20 @@ public final class StoreAccess {
                 + Math.max(1, config.deleteDelay().toMillis());
     }
 
-    /// Whether that time has come, the store is still this cluster's, and nothing is held.
+    /// Whether that time has come, the store is still this cluster's, nothing is held, and no topic is restored.
     public boolean mayDelete(long dueMs) {
-        return image().remoteLogs().clock().backupMs() >= dueMs && check.mayDelete() && holds.allowsDeletion();
+        return image().remoteLogs().clock().backupMs() >= dueMs
+                && check.mayDelete()
+                && holds.allowsDeletion()
+                && ReservedTopics.findAny(image()).isEmpty();
+    }
+
+    /// Why this node uploads nothing and takes no backups now; empty if it does.
+    public String uploadProblem() {
+        if (!check.status().isUsable()) return check.status().problem();
+        if (holds.isCurrent()) return "";
+        var held = holds.problem(this);
+        return held.isEmpty() ? "it has not been compared with the metadata yet" : held;
     }
 
     /// Completes when this loop's image has everything that the controller had decided before the call.

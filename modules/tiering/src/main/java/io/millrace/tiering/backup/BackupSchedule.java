@@ -31,6 +31,8 @@ final class BackupSchedule {
     /// Whether something has happened that the last backup, or the running one, may lack.
     private boolean isDue;
 
+    private boolean isDemanded;
+
     /// Counts the backups, so that the end of a pause which a tick has cut short has no effect.
     private long started;
 
@@ -52,6 +54,12 @@ final class BackupSchedule {
         else start();
     }
 
+    /// Somebody waits for a backup that begins after this call, so there is no pause before it.
+    void onDemand() {
+        if (state == State.RUNNING) isDemanded = true;
+        else start();
+    }
+
     void onUpload() {
         if (state == State.IDLE) start();
         else isDue = true;
@@ -60,9 +68,14 @@ final class BackupSchedule {
     private void start() {
         state = State.RUNNING;
         isDue = false;
+        isDemanded = false;
         long number = ++started;
         long startNs = nowNs.getAsLong();
         backup.get().thenAccept(_ -> {
+            if (isDemanded) {
+                start();
+                return;
+            }
             state = State.PAUSING;
             long pauseNs = Math.max(tickNs / PAUSES_PER_TICK, PAUSE_FACTOR * (nowNs.getAsLong() - startNs));
             timer.apply(pauseNs).thenAccept(_ -> {

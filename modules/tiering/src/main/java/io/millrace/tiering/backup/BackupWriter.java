@@ -45,7 +45,7 @@ final class BackupWriter {
     private @Nullable BackupKey lastKey;
     private Parts lastParts = Parts.NONE;
 
-    private boolean hasStaleParts;
+    private List<String> staleParts = List.of();
 
     BackupWriter(
             StoredBackups stored,
@@ -119,11 +119,16 @@ final class BackupWriter {
     }
 
     private void reportStale(List<String> parts) {
-        if (!parts.isEmpty() && !hasStaleParts)
+        if (!parts.isEmpty() && staleParts.isEmpty())
             LOG.warn("backups keep the last known state of {}", String.join(", and of ", parts));
-        if (parts.isEmpty() && hasStaleParts)
+        if (parts.isEmpty() && !staleParts.isEmpty())
             LOG.info("backups have the current state of all groups and schemas again");
-        hasStaleParts = !parts.isEmpty();
+        staleParts = List.copyOf(parts);
+    }
+
+    /// What the last backup has taken from the backup before it.
+    List<String> staleParts() {
+        return staleParts;
     }
 
     /// The image is taken last, so that it has the topics of all offsets, and the latest uploads.

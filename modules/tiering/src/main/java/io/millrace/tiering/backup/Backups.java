@@ -8,9 +8,11 @@ import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shards;
+import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -41,6 +43,9 @@ public final class Backups {
     private boolean isComparing;
     private int failedComparisons;
     private boolean isFailing;
+
+    /// The flushes that wait for the next backup.
+    private final List<Promise<StoreResult<Long>>> waiting = new ArrayList<>();
 
     /// Of the newest backup; without one, the start of this node. Read by the thread that collects metrics.
     private volatile long backupWallMs;
@@ -140,11 +145,57 @@ public final class Backups {
         return duty.isOnDuty(access.image());
     }
 
+    /// Fails unless a flush can work: the store responds and is this cluster's, and the quorum responds.
+    public Promise<StoreResult<Boolean>> probe() {
+        var owner = new StoredBackups(access.store(), access.loop(), access::onFileThread).owner();
+        return StoreResult.then(
+                access.latestImage(),
+                image -> owner.map(result -> result.flatMap(id -> id.equals(image.clusterId())
+                                && !access.holds().isBehind()
+                        ? StoreResult.of(true)
+                        : StoreResult.failed(
+                                StoreFailure.Kind.REFUSED, "the store is not this cluster's, or has a newer backup"))));
+    }
+
+    /// A flush that this node runs.
+    public ClusterFlush newFlush() {
+        return new ClusterFlush(access, cluster, this);
+    }
+
+    /// Takes a backup of the current image, also if another node is on duty.
+    ///
+    /// @return its wall time
+    Promise<StoreResult<Long>> takeNow() {
+        var taken = new Promise<StoreResult<Long>>();
+        waiting.add(taken);
+        schedule.onDemand();
+        return taken;
+    }
+
+    List<String> staleParts() {
+        return writer.staleParts();
+    }
+
     private Promise<Boolean> run() {
+        var flushes = List.copyOf(waiting);
+        waiting.clear();
+        if (flushes.isEmpty() && !isResponsible()) return Promise.completed(false);
+        return runRound().map(result -> {
+            var wallMs = result.<Long>flatMap(clock -> clock.backupWallMs() == 0
+                    ? StoreResult.failed(
+                            StoreFailure.Kind.UNAVAILABLE,
+                            "the store may have a newer backup; see `millrace storage status`")
+                    : StoreResult.of(clock.backupWallMs()));
+            flushes.forEach(flush -> flush.complete(wallMs));
+            return !isFailing;
+        });
+    }
+
+    private Promise<StoreResult<StoreClock>> runRound() {
         boolean isReadOnly = access.config().isReadOnly();
-        if (!isResponsible()
-                || !(isReadOnly || (access.check().mayWrite() && access.holds().isCurrent())))
-            return Promise.completed(false);
+        if (!isReadOnly && !(access.check().mayWrite() && access.holds().isCurrent()))
+            return Promise.completed(StoreResult.failed(
+                    StoreFailure.Kind.UNAVAILABLE, "the store cannot be used: " + access.uploadProblem()));
         var round = isReadOnly
                 ? follower.follow()
                 : writer.backUp(access.context().clock().wallMs());
@@ -161,7 +212,7 @@ public final class Backups {
                 }
             }
             isFailing = result instanceof StoreResult.Failed<StoreClock>;
-            return !isFailing;
+            return result;
         });
     }
 

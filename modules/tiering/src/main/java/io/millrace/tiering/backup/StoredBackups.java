@@ -3,6 +3,7 @@ package io.millrace.tiering.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.model.Promise;
+import io.millrace.model.storage.StorageAnswer;
 import io.millrace.store.ObjectBody;
 import io.millrace.store.ObjectStore;
 import io.millrace.store.StoreFailure;
@@ -13,6 +14,7 @@ import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.BackupCodec.Decoded;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -32,6 +34,16 @@ public final class StoredBackups {
         /// See [BackupKey#candidates].
         public List<BackupKey> candidates() {
             return BackupKey.candidates(all, owner);
+        }
+
+        /// What `millrace storage backups` shows.
+        public StorageAnswer.BackupList describe() {
+            return new StorageAnswer.BackupList(
+                    owner,
+                    all.stream()
+                            .sorted(Comparator.comparingLong(BackupKey::wallMs))
+                            .map(key -> new StorageAnswer.BackupList.Point(key.clusterId(), key.wallMs()))
+                            .toList());
         }
 
         /// The backups of all clusters that were taken at a time or before, the newest first.

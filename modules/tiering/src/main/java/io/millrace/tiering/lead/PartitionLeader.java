@@ -7,6 +7,7 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
+import io.millrace.model.storage.UploadProgress;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shards;
 import io.millrace.store.StoreFailure;
@@ -71,6 +72,7 @@ final class PartitionLeader {
     private boolean isSweeping;
     private boolean wasHeld;
     private int failures;
+    private String lastFailure = "";
     private int compactionFailures;
     private long nextChangeNs;
     private long nextExpiryNs;
@@ -118,6 +120,30 @@ final class PartitionLeader {
         }
     }
 
+    /// Uploads the records before an offset as soon as they are stable.
+    UploadProgress flush(Partition partition, long endOffset) {
+        long target = Math.min(endOffset, partition.logEndOffset());
+        uploads.flush(target);
+        poll();
+        return new UploadProgress(
+                leadership.id(), target, partition.logStartOffset(), uploadProblem(partition, target));
+    }
+
+    private String uploadProblem(Partition partition, long target) {
+        var context = access.context();
+        var ofNode = access.uploadProblem();
+        if (!ofNode.isEmpty()) return "node %d cannot use the store: %s".formatted(context.nodeId(), ofNode);
+        if (!context.peers().mayAcknowledge(access.image().index()))
+            return "node %d does not reach the metadata quorum".formatted(context.nodeId());
+        if (!partition.tiers().isCopying()) return "uploads are switched off";
+        if (failures >= LOGGED_FAILURES) return "the upload fails: " + lastFailure;
+        long stable = partition.lastStableOffset();
+        if (stable >= target || UploadSchedule.nextOffset(partition) < stable) return "";
+        return stable < partition.highWatermark()
+                ? "a transaction is open, and holds back the records after its start; see `millrace txn list`"
+                : "too few replicas have confirmed the last records";
+    }
+
     private boolean hasPassed(long timeNs) {
         return access.nowNs() - timeNs >= 0;
     }
@@ -128,6 +154,7 @@ final class PartitionLeader {
             changeFirstId = NO_ID;
             if (result instanceof StoreResult.Failed<Boolean>(var failure)) {
                 nextChangeNs = access.nowNs() + access.backoffNs(++failures);
+                lastFailure = failure.message();
                 if (failures == LOGGED_FAILURES && failure.isOfObject()) nextSweepNs = access.nowNs();
                 if (failures == LOGGED_FAILURES)
                     LOG.warn("partition {}: {} now: {}", name(), problem, failure.message());

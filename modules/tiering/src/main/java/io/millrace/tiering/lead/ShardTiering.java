@@ -4,6 +4,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
+import io.millrace.model.storage.UploadProgress;
 import io.millrace.replica.ByteRateLimiter;
 import io.millrace.replica.Partition;
 import io.millrace.store.StoreResult;
@@ -18,6 +19,8 @@ import io.millrace.tiering.write.ObjectIds;
 import io.millrace.tiering.write.ObjectWriter;
 import io.millrace.tiering.write.WriteContext;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,6 +107,24 @@ public final class ShardTiering {
                 .mapToLong(PartitionLeader::uploadLagMs)
                 .max()
                 .orElse(0);
+    }
+
+    /// Starts the uploads of a flush, for those of `targets` that this loop leads.
+    public List<UploadProgress> flush(List<StorageQuery.Upload.Target> targets) {
+        var endOffsets = new HashMap<PartitionId, Long>();
+        targets.forEach(target -> endOffsets.put(target.partition(), target.endOffset()));
+        leaders.values().removeIf(leader -> leader.leadership().isOver());
+        var progress = new ArrayList<UploadProgress>();
+        for (var partition : List.copyOf(access.shard().partitions())) {
+            var endOffset = endOffsets.get(partition.id());
+            if (endOffset != null
+                    && !isClosed
+                    && partition.isLeader()
+                    && partition.tiers().mayBeTiered())
+                progress.add(leaders.computeIfAbsent(partition.id(), _ -> newLeader(partition))
+                        .flush(partition, endOffset));
+        }
+        return progress;
     }
 
     private PartitionLeader newLeader(Partition partition) {

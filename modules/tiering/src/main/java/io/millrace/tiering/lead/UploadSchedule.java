@@ -15,6 +15,9 @@ final class UploadSchedule {
     /// Records that were committed by then have been uploaded; null if no such time is known.
     private @Nullable Long coveredNs;
 
+    /// Records before this offset do not wait.
+    private long flushOffset;
+
     UploadSchedule(TieringConfig config) {
         this.config = config;
     }
@@ -31,6 +34,7 @@ final class UploadSchedule {
         long offset = nextOffset(partition);
         if (offset >= partition.logEndOffset()) coveredNs = nowNs;
         if (offset >= partition.lastStableOffset()) return false;
+        if (offset < flushOffset) return true;
         var segment = partition.tiers().local().segmentAt(offset);
         boolean isComplete = segment.isClosed() && segment.offsets().end() <= partition.lastStableOffset();
         if (isComplete && (needsSpace || hasLagged(partition, segment, nowNs))) return true;
@@ -73,6 +77,10 @@ final class UploadSchedule {
         if (!partition.tiers().isCopying() || offset >= partition.highWatermark()) return 0;
         long waitedMs = waitedMs(partition.tiers().local().segmentAt(offset), nowNs);
         return Math.max(0, waitedMs - Math.max(0, partition.tiers().settings().copyLagMs()));
+    }
+
+    void flush(long endOffset) {
+        flushOffset = Math.max(flushOffset, endOffset);
     }
 
     /// An upload that began at `startedNs` has got as far as the last stable offset was then.

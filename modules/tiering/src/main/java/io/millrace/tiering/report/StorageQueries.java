@@ -7,13 +7,16 @@ import io.millrace.model.storage.PartitionStorage;
 import io.millrace.model.storage.PartitionStorage.Tiering;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
+import io.millrace.model.storage.UploadProgress;
 import io.millrace.replica.Partition;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.MeteredStore;
 import io.millrace.tiering.backup.Backups;
+import io.millrace.tiering.backup.StoredBackups;
 import io.millrace.tiering.lead.ShardTiering;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +34,7 @@ public final class StorageQueries {
     private final Shards shards;
     private final @Nullable Store store;
     private final @Nullable PerShard<OrphanSearch> orphanSearches;
+    private final StorageJobs jobs = new StorageJobs();
     private final long startNs;
 
     /// @param store null if the node has none
@@ -50,6 +54,9 @@ public final class StorageQueries {
     public Promise<StorageAnswer> answer(Shard shard, StorageQuery query) {
         return switch (query) {
             case StorageQuery.Status() -> status(shard);
+            case StorageQuery.ListBackups() -> onFirstLoop(shard, StorageQueries::listBackups);
+            case StorageQuery.Job job -> ifWritable(shard, own -> jobs.answer(job, own));
+            case StorageQuery.Upload upload -> ifWritable(shard, own -> upload(upload, own));
             case StorageQuery.Verify verify ->
                 store == null || orphanSearches == null
                         ? noStore()
@@ -57,6 +64,39 @@ public final class StorageQueries {
                                 .run();
             case StorageQuery.Discard discard -> onFirstLoop(shard, own -> new DiscardStep(shards, own, discard).run());
         };
+    }
+
+    private static Promise<StorageAnswer> listBackups(Store own) {
+        var access = own.loops().all().getFirst().context().access();
+        return new StoredBackups(access.store(), access.loop(), access::onFileThread)
+                .allContents()
+                .map(result -> switch (result) {
+                    case StoreResult.Success<StoredBackups.Contents>(var contents) -> contents.describe();
+                    case StoreResult.Failed<StoredBackups.Contents>(var failure) ->
+                        new StorageAnswer.Failed(Errors.KAFKA_STORAGE_ERROR, failure.message());
+                });
+    }
+
+    private Promise<StorageAnswer> upload(StorageQuery.Upload query, Store own) {
+        var ofLoops = shards.all().stream()
+                .map(shard -> shards.call(
+                        shard,
+                        shards.all().getFirst(),
+                        _ -> Promise.completed(own.loops().of(shard).flush(query.targets())),
+                        List::<UploadProgress>of))
+                .toList();
+        return Promise.allOf(ofLoops)
+                .map(all -> new StorageAnswer.Uploading(
+                        all.stream().flatMap(List::stream).toList()));
+    }
+
+    private Promise<StorageAnswer> ifWritable(Shard caller, Function<Store, Promise<StorageAnswer>> work) {
+        return onFirstLoop(
+                caller,
+                own -> own.loops().all().getFirst().context().access().config().isReadOnly()
+                        ? Promise.completed(new StorageAnswer.Failed(
+                                Errors.POLICY_VIOLATION, "a read-only cluster writes nothing to its object store"))
+                        : work.apply(own));
     }
 
     private Promise<StorageAnswer> onFirstLoop(Shard caller, Function<Store, Promise<StorageAnswer>> work) {

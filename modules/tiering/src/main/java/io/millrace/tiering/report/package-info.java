@@ -1,5 +1,5 @@
-/// Answers operators: what is where, and whether the store has what the metadata names. Read [StorageQueries]
-/// first.
+/// Answers operators: what is where, and whether the store has what the metadata names. Starts the work that
+/// they ask for. Read [StorageQueries] first.
 @NullMarked
 package io.millrace.tiering.report;
 

@@ -101,7 +101,7 @@ public final class RestoredLog {
     }
 
     /// The first leader epoch of the restored cluster.
-    private int firstEpoch() {
+    int firstEpoch() {
         return Math.addExact(highestEpoch, RecoveredMetadata.EPOCH_GAP);
     }
 
@@ -120,6 +120,19 @@ public final class RestoredLog {
                         stored.store().put(key, ObjectBody.of(bytes), stored.loop()),
                         _ -> stored.store().get(key, bytes.length - 1L, 1, stored.loop()))
                 .map(result -> result.map(_ -> true));
+    }
+
+    /// This log as one of another partition, with the objects that are planned. The others have yet to be copied.
+    RestoredLog movedTo(StoredObjects target) {
+        var moved = new RestoredLog(target, new RemoteLog(1, remote.startOffset(), null), highestEpoch);
+        newObjects.forEach((key, bytes) -> moved.newObjects.put(
+                key.replace(ObjectKeys.prefix(stored.partition()), ObjectKeys.prefix(target.partition())), bytes));
+        return moved;
+    }
+
+    /// Whether [#write] stores this object.
+    boolean isPlanned(String key) {
+        return newObjects.containsKey(key);
     }
 
     void warn(String warning) {

@@ -1,0 +1,71 @@
+package io.millrace.cli.storage;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.NodeConnections;
+import io.millrace.cli.command.TimestampFormat;
+import io.millrace.client.storage.StorageRequests;
+import io.millrace.json.Json;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.clients.admin.Admin;
+import picocli.CommandLine.Command;
+
+/// `millrace storage flush`: makes everything that is committed restorable.
+@Command(
+        name = "flush",
+        description = "Upload all committed records to the object store, and take a backup.",
+        footer = {
+            "",
+            "Exits with 1 if something could not be flushed, and says what.",
+            "JSON: {\"uploadedRecords\",\"pendingRecords\",\"backupMs\",\"notTiered\",\"problems\"}"
+        })
+final class StorageFlush extends AdminCommand {
+
+    @Override
+    public int execute(Admin admin) throws Exception {
+        try (var nodes = NodeConnections.of(admin)) {
+            var flushed = new StorageRequests(nodes)
+                    .await(
+                            new StorageQuery.Flush(ThreadLocalRandom.current().nextLong()),
+                            StorageAnswer.Flushed.class,
+                            progress -> note("%s, %s left"
+                                    .formatted(
+                                            uploaded(progress),
+                                            CountFormat.format(progress.pendingRecords(), "record"))));
+            if (json) printJson(flushed);
+            else printText(flushed);
+            return flushed.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+        }
+    }
+
+    private static String uploaded(StorageAnswer.Flushed flushed) {
+        return "uploaded " + CountFormat.format(flushed.uploadedRecords(), "record");
+    }
+
+    private void printText(StorageAnswer.Flushed flushed) {
+        out().println(uploaded(flushed)
+                + (flushed.backupWallMs() == 0
+                        ? ""
+                        : ", and took the backup of " + TimestampFormat.formatUtc(flushed.backupWallMs())));
+        if (!flushed.notTiered().isEmpty())
+            out().println("not tiered, so without records in the store: " + String.join(", ", flushed.notTiered()));
+        for (var problem : flushed.problems()) out().println("NOT FLUSHED: " + problem);
+    }
+
+    private void printJson(StorageAnswer.Flushed flushed) {
+        print(Json.object(
+                "uploadedRecords",
+                flushed.uploadedRecords(),
+                "pendingRecords",
+                flushed.pendingRecords(),
+                "backupMs",
+                flushed.backupWallMs() == 0 ? null : flushed.backupWallMs(),
+                "notTiered",
+                flushed.notTiered(),
+                "problems",
+                flushed.problems()));
+    }
+}

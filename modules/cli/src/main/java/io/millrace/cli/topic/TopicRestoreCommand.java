@@ -1,0 +1,132 @@
+package io.millrace.cli.topic;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ByteSizeFormat;
+import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.NodeConnections;
+import io.millrace.cli.command.OptionConverter;
+import io.millrace.cli.command.TimestampFormat;
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.storage.BackupTime;
+import io.millrace.client.storage.StorageRequests;
+import io.millrace.json.Json;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
+import java.util.ArrayList;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `millrace topic restore`: brings a topic back from the object store.
+@Command(
+        name = "restore",
+        description = "Bring a topic back from a backup in the object store.",
+        footer = {
+            "",
+            "The topic has no leaders until its objects are copied. After an interruption, repeat the command.",
+            "JSON: {\"topic\",\"backupMs\",\"bytes\",\"partitions\":[{\"partition\",\"startOffset\",\"endOffset\"}],\"warnings\"}"
+        })
+final class TopicRestoreCommand extends AdminCommand {
+
+    @Parameters(paramLabel = "NAME", description = "The topic in the backup, or its folder in the store: topics/ID.")
+    private String topic = "";
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = TimeConverter.class,
+            description =
+                    "As in the last backup until then, such as 2026-12-24T18:00:00Z or -2h. Default: up to its last upload.")
+    private @Nullable Long atMs;
+
+    @Option(names = "--as", paramLabel = "NEW", description = "The name of the restored topic. Default: NAME.")
+    private @Nullable String newName;
+
+    @Option(
+            names = "--unadopted",
+            description = "Take the records in the store that this cluster never had, also if no backup names them.")
+    private boolean isUnadopted;
+
+    static final class TimeConverter extends OptionConverter<Long> {
+
+        TimeConverter() {
+            super(text -> BackupTime.parse(text, System.currentTimeMillis()));
+        }
+    }
+
+    @Override
+    public void validate() throws CommandException {
+        if (isUnadopted && atMs != null) throw CommandException.usage("--at and --unadopted exclude each other");
+    }
+
+    @Override
+    public int execute(Admin admin) throws Exception {
+        var name = Objects.requireNonNullElse(newName, topic);
+        var job = new StorageQuery.RestoreTopic(ThreadLocalRandom.current().nextLong(), topic, name, atMs, isUnadopted);
+        try (var nodes = NodeConnections.of(admin)) {
+            var restored = new StorageRequests(nodes).await(job, StorageAnswer.RestoredTopic.class, this::showProgress);
+            if (json) printJson(name, restored);
+            else printText(name, restored);
+        } catch (ClientException e) {
+            if (e.failure() instanceof Failure.Refused(var code, var detail)
+                    && code == Errors.UNKNOWN_TOPIC_OR_PARTITION)
+                throw new CommandException(ExitCode.NOT_FOUND, detail, null, e);
+            throw e;
+        }
+        return ExitCode.OK;
+    }
+
+    private void showProgress(StorageAnswer.RestoredTopic progress) {
+        note(
+                progress.totalBytes() == 0
+                        ? "searching the store"
+                        : "copied %s of %s"
+                                .formatted(
+                                        ByteSizeFormat.format(progress.copiedBytes()),
+                                        ByteSizeFormat.format(progress.totalBytes())));
+    }
+
+    private void printText(String name, StorageAnswer.RestoredTopic restored) {
+        out().println("restored topic %s with %s, from the backup of %s%s"
+                .formatted(
+                        name,
+                        ByteSizeFormat.format(restored.copiedBytes()),
+                        TimestampFormat.formatUtc(restored.backupWallMs()),
+                        atMs != null ? "" : isUnadopted ? " and unadopted uploads" : " and later uploads"));
+        int index = 0;
+        for (var offsets : restored.partitions())
+            out().println("  %s-%d: %s"
+                    .formatted(
+                            name,
+                            index++,
+                            offsets.first() == offsets.end()
+                                    ? "no records, continues at offset " + offsets.end()
+                                    : "offsets %d to %d".formatted(offsets.first(), offsets.end() - 1)));
+        for (var warning : restored.warnings()) out().println("  WARNING: " + warning);
+    }
+
+    private void printJson(String name, StorageAnswer.RestoredTopic restored) {
+        var partitions = new ArrayList<Object>();
+        for (var offsets : restored.partitions())
+            partitions.add(Json.object(
+                    "partition", partitions.size(), "startOffset", offsets.first(), "endOffset", offsets.end()));
+        print(Json.object(
+                "topic",
+                name,
+                "backupMs",
+                restored.backupWallMs(),
+                "bytes",
+                restored.copiedBytes(),
+                "partitions",
+                partitions,
+                "warnings",
+                restored.warnings()));
+    }
+}

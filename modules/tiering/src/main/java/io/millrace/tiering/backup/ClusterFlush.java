@@ -1,0 +1,209 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.ReservedTopics;
+import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.metadata.storage.StorageCodec;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
+import io.millrace.model.storage.UploadProgress;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.wire.StorageField;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/// Has the leaders upload the records that they have now, and then takes a backup. Belongs to the first event loop.
+///
+/// Invariant: a partition counts as flushed only when this node's image has its upload, so the backup names it. Its
+/// target is the end of the leader's log, because a new leader does not know yet what is committed.
+public final class ClusterFlush {
+
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /// A problem may last so long before the flush gives up: elections and most transactions end by then.
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final int MAX_NAMED_PARTITIONS = 10;
+
+    /// A partition that is not flushed yet.
+    private static final class Pending {
+        long targetOffset = Long.MAX_VALUE;
+        long records;
+        String problem = "";
+    }
+
+    private final StoreAccess access;
+    private final ClusterClient cluster;
+    private final Backups backups;
+    private final Map<PartitionId, Pending> pending = new LinkedHashMap<>();
+    private final List<String> notTiered = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+    private long uploadedRecords;
+    private long backupWallMs;
+    private boolean isDone;
+
+    /// When a partition was last uploading without a problem.
+    private long hopefulNs;
+
+    ClusterFlush(StoreAccess access, ClusterClient cluster, Backups backups) {
+        this.access = access;
+        this.cluster = cluster;
+        this.backups = backups;
+    }
+
+    /// Call this once.
+    ///
+    /// @param isWanted   which partitions to upload
+    /// @param uploadTime after this time the backup is taken, with what has been uploaded
+    public Promise<StorageAnswer.Flushed> run(Predicate<PartitionState> isWanted, Duration uploadTime) {
+        long startNs = access.nowNs();
+        var uploaded = StoreResult.then(access.latestImage(), image -> {
+            image.topics().forEach(topic -> add(topic, isWanted));
+            hopefulNs = access.nowNs();
+            return Steps.whileTrue(
+                    () -> !pending.isEmpty()
+                            && access.nowNs() - hopefulNs < PATIENCE_NS
+                            && access.nowNs() - startNs < uploadTime.toNanos(),
+                    this::askLeaders);
+        });
+        return StoreResult.then(uploaded, _ -> backUp(access.nowNs())).map(result -> {
+            reportPending();
+            switch (result) {
+                case StoreResult.Success<Long>(var wallMs) -> {
+                    backupWallMs = wallMs;
+                    backups.staleParts()
+                            .forEach(part -> problems.add("the backup has the last known state of " + part));
+                }
+                case StoreResult.Failed<Long>(var failure) -> problems.add("no backup was taken: " + failure.message());
+            }
+            isDone = true;
+            return progress();
+        });
+    }
+
+    private void add(Topic topic, Predicate<PartitionState> isWanted) {
+        if (topic.isInternal()
+                || topic.name().equals(TopicNameRules.SCHEMAS)
+                || ReservedTopics.contains(access.image(), topic.id())) return;
+        if (!isTiered(topic)) notTiered.add(topic.name());
+        else
+            for (int index = 0; index < topic.partitions().size(); index++)
+                if (isWanted.test(topic.partitions().get(index)))
+                    pending.put(new PartitionId(topic.id(), index), new Pending());
+    }
+
+    private boolean isTiered(Topic topic) {
+        var image = access.image();
+        return access.context().topicValues().apply(image, topic.name()).get(TopicSettings.REMOTE_STORAGE)
+                || image.remoteLogs().ofTopic(topic.id()).values().stream().anyMatch(RemoteLog::hasRecords);
+    }
+
+    private Promise<StoreResult<Boolean>> askLeaders() {
+        var image = access.image();
+        var byLeader = new TreeMap<Integer, List<StorageQuery.Upload.Target>>();
+        pending.keySet().removeIf(id -> image.partition(id).isEmpty());
+        pending.forEach((id, partition) -> {
+            var state = image.partition(id).orElseThrow();
+            partition.problem = "no leader";
+            if (state.hasLeader())
+                byLeader.computeIfAbsent(state.leader(), _ -> new ArrayList<>())
+                        .add(new StorageQuery.Upload.Target(id, partition.targetOffset));
+        });
+        return Promise.allOf(byLeader.entrySet().stream()
+                        .map(entry -> ask(entry.getKey(), entry.getValue()))
+                        .toList())
+                .flatMap(_ -> {
+                    if (pending.values().stream().anyMatch(partition -> partition.problem.isEmpty()))
+                        hopefulNs = access.nowNs();
+                    return access.after(pending.isEmpty() ? 0 : POLL_NS);
+                })
+                .map(StoreResult::of);
+    }
+
+    private Promise<Boolean> ask(int node, List<StorageQuery.Upload.Target> targets) {
+        var request = StorageField.add(
+                StorageCodec.encode(new StorageQuery.Upload(targets)),
+                new ListPartitionReassignmentsRequestData().setTopics(List.of()));
+        return cluster.send(
+                        node,
+                        ApiKeys.LIST_PARTITION_REASSIGNMENTS,
+                        0,
+                        request,
+                        ListPartitionReassignmentsResponseData.class)
+                .map(response -> {
+                    var answer = response.flatMap(StorageField::find)
+                            .map(StorageCodec::decodeAnswer)
+                            .orElse(null);
+                    if (answer instanceof StorageAnswer.Uploading(var partitions)) partitions.forEach(this::onProgress);
+                    else {
+                        var problem = answer instanceof StorageAnswer.Failed failed
+                                ? "node %d refuses: %s".formatted(node, failed.reason())
+                                : "node %d does not respond".formatted(node);
+                        for (var target : targets)
+                            Objects.requireNonNull(pending.get(target.partition())).problem = problem;
+                    }
+                    return true;
+                });
+    }
+
+    private void onProgress(UploadProgress progress) {
+        var partition = Objects.requireNonNull(pending.get(progress.partition()));
+        long storedEnd = access.image().remoteLogs().of(progress.partition()).endOffset();
+        long records = Math.max(0, progress.targetOffset() - Math.max(storedEnd, progress.firstOffset()));
+        uploadedRecords += Math.max(0, partition.records - records);
+        partition.records = records;
+        partition.targetOffset = progress.targetOffset();
+        partition.problem = progress.problem();
+        if (records == 0) pending.remove(progress.partition());
+    }
+
+    private Promise<StoreResult<Long>> backUp(long firstAttemptNs) {
+        return backups.takeNow()
+                .flatMap(result -> (result instanceof StoreResult.Success<Long>
+                                        && backups.staleParts().isEmpty())
+                                || access.nowNs() - firstAttemptNs >= PATIENCE_NS
+                        ? Promise.completed(result)
+                        : access.after(PATIENCE_NS / 3).flatMap(_ -> backUp(firstAttemptNs)));
+    }
+
+    private void reportPending() {
+        var byProblem = new LinkedHashMap<String, List<String>>();
+        pending.forEach((id, partition) -> access.image()
+                .topic(id.topicId())
+                .ifPresent(topic -> byProblem
+                        .computeIfAbsent(
+                                partition.problem.isEmpty() ? "the upload has not ended in time" : partition.problem,
+                                _ -> new ArrayList<>())
+                        .add(topic.name() + "-" + id.index())));
+        byProblem.forEach((problem, names) -> {
+            int named = Math.min(names.size(), MAX_NAMED_PARTITIONS);
+            var more = named == names.size() ? "" : " and %d more".formatted(names.size() - named);
+            problems.add(String.join(", ", names.subList(0, named)) + more + ": " + problem);
+        });
+    }
+
+    /// How far the flush is.
+    public StorageAnswer.Flushed progress() {
+        long records = pending.values().stream()
+                .mapToLong(partition -> partition.records)
+                .sum();
+        return new StorageAnswer.Flushed(isDone, uploadedRecords, records, backupWallMs, notTiered, problems);
+    }
+}

@@ -1,0 +1,112 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.ObjectId;
+import io.millrace.metadata.image.ObjectRef;
+import io.millrace.metadata.image.RemoteLog;
+import io.millrace.model.Promise;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.read.Adoption;
+import io.millrace.tiering.read.StoredObjects;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/// Finds the manifest of a partition that reaches furthest, among those that an image does not name. Changes nothing.
+///
+/// Logs that agree in the leader epoch of an offset agree before it. That tells a continuation from another history.
+final class LaterManifestSearch {
+
+    private static final int MANIFESTS_AT_A_TIME = 4;
+
+    private static final Comparator<ManifestSummary> FURTHEST_FIRST = Comparator.<ManifestSummary>comparingLong(
+                    summary -> summary.offsets().end())
+            .thenComparingInt(summary -> summary.manifest().id().leaderEpoch())
+            .thenComparingLong(summary -> -summary.offsets().first())
+            .thenComparingLong(summary -> summary.manifest().id().nonce())
+            .reversed();
+
+    private final StoredObjects stored;
+    private final String clusterId;
+    private final RemoteLog known;
+
+    LaterManifestSearch(StoredObjects stored, ClusterImage image) {
+        this.stored = stored;
+        this.clusterId = image.clusterId();
+        this.known = image.remoteLogs().of(stored.partition());
+    }
+
+    /// The log of the image, with the uploads that have followed. Empty if there are none.
+    Promise<StoreResult<Optional<RemoteLog>>> findContinuation() {
+        return StoreResult.then(
+                Adoption.read(stored, clusterId),
+                adoption -> find(known.startOffset(), (id, manifest) -> !adoption.excludes(id) && continues(manifest)));
+    }
+
+    /// A manifest that has dropped the known end does not show its history.
+    private boolean continues(Manifest manifest) {
+        var offsets = manifest.totals().offsets();
+        var named = known.objects();
+        if (offsets.end() <= known.endOffset()) return false;
+        if (named == null || !known.hasRecords()) return true;
+        return offsets.first() < known.endOffset() && manifest.epochOf(known.endOffset() - 1) == named.lastEpoch();
+    }
+
+    /// A log whose last records are not in the history of the image. Empty if there is none.
+    Promise<StoreResult<Optional<RemoteLog>>> findUnadopted() {
+        var named = known.objects();
+        var own = named == null
+                ? Promise.completed(StoreResult.of(Optional.<Manifest>empty()))
+                : Steps.find(() -> stored.manifest(named.manifest()));
+        return StoreResult.then(
+                own,
+                history -> StoreResult.then(
+                        Adoption.read(stored, clusterId),
+                        adoption -> find(0, (id, manifest) -> {
+                            long last = manifest.lastObject().offsets().end() - 1;
+                            if (last >= known.endOffset()) return true;
+                            int ownEpoch =
+                                    history.map(found -> found.epochOf(last)).orElse(-1);
+                            return ownEpoch < 0 || manifest.epochOf(last) < 0
+                                    ? adoption.excludes(id)
+                                    : ownEpoch != manifest.epochOf(last);
+                        })));
+    }
+
+    private Promise<StoreResult<Optional<RemoteLog>>> find(long startOffset, BiPredicate<ObjectId, Manifest> isWanted) {
+        var found = new ArrayList<ManifestSummary>();
+        var read = StoreResult.then(
+                stored.list(),
+                listed -> Steps.forEachConcurrently(
+                        listed.keySet().stream()
+                                .filter(ObjectKeys.Kind.MANIFEST::matches)
+                                .flatMap(key -> ObjectKeys.idOf(key).stream())
+                                .toList(),
+                        MANIFESTS_AT_A_TIME,
+                        id -> Steps.find(() -> StoreResult.then(
+                                        stored.refOf(id),
+                                        ref -> stored.manifest(ref)
+                                                .map(result -> result.map(manifest -> isWanted.test(id, manifest)
+                                                        && found.add(summary(ref, manifest))))))
+                                .map(result -> result.map(_ -> true))));
+        return read.map(result -> result.map(_ -> found.stream()
+                .min(FURTHEST_FIRST)
+                .map(summary -> new RemoteLog(
+                        known.version() + 1,
+                        Math.max(startOffset, summary.offsets().first()),
+                        summary))));
+    }
+
+    private static ManifestSummary summary(ObjectRef ref, Manifest manifest) {
+        var totals = manifest.totals();
+        return manifest.summary(
+                ref,
+                manifest.epochOf(totals.offsets().end() - 1),
+                new ManifestSummary.Compaction(totals.offsets().first(), totals.bytes(), 0, totals.purgeMs()));
+    }
+}

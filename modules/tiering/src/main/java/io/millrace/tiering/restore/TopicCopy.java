@@ -1,0 +1,125 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Permits;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.RemoteObject;
+import io.millrace.tiering.read.StoredObjects;
+import io.millrace.tiering.write.WriteContext;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+
+/// Copies the objects of a topic to the keys of another topic id. Objects keep their ids, so a repetition skips those
+/// that are there. Belongs to one event loop.
+final class TopicCopy {
+
+    /// Each takes a scratch file of its size.
+    private static final int OBJECTS_AT_A_TIME = 3;
+
+    private final WriteContext context;
+    private final BooleanSupplier isWanted;
+    private final Consumer<String> warnings;
+    private final Permits transfers = new Permits(OBJECTS_AT_A_TIME);
+    private final SortedMap<Integer, RestoredLog> copies = new TreeMap<>();
+    private long copiedBytes;
+    private long totalBytes;
+
+    /// @param isWanted the copy fails when this turns false
+    TopicCopy(WriteContext context, BooleanSupplier isWanted, Consumer<String> warnings) {
+        this.context = context;
+        this.isWanted = isWanted;
+        this.warnings = warnings;
+    }
+
+    /// @param plan for one topic
+    /// @return the logs of `target`, in the order of their partitions
+    Promise<StoreResult<List<RestoredLog>>> run(RestorePlan plan, Uuid target) {
+        var access = context.access();
+        // as after the restore of a cluster, records are as old as they were in the backup
+        long shiftMs = access.time().nowMs()
+                - plan.backup().image().remoteLogs().clock().nowMs();
+        totalBytes = plan.logs().values().stream()
+                .mapToLong(log -> log.remote().bytes())
+                .sum();
+        return Steps.forEachConcurrently(List.copyOf(plan.logs().values()), OBJECTS_AT_A_TIME, source -> {
+                    int index = source.stored().partition().index();
+                    var copy = source.movedTo(
+                            new StoredObjects(access.store(), access.loop(), new PartitionId(target, index)));
+                    copies.put(index, copy);
+                    source.warnings().forEach(warning -> warn(source, warning));
+                    return StoreResult.then(
+                            copyLog(source, copy, shiftMs),
+                            _ -> copy.write(access.image().clusterId()));
+                })
+                .map(result -> result.map(_ -> List.copyOf(copies.values())));
+    }
+
+    private Promise<StoreResult<Boolean>> copyLog(RestoredLog source, RestoredLog copy, long shiftMs) {
+        if (!source.remote().hasRecords()) return Steps.done();
+        return StoreResult.then(source.contents(), contents -> {
+            if (contents.isEmpty())
+                return Promise.completed(StoreResult.failed(StoreFailure.Kind.NOT_FOUND, "a manifest has disappeared"));
+            var objects = Manifest.objectsFrom(
+                    contents.get().objects(), source.remote().startOffset());
+            copy.replace(
+                    objects.stream().map(object -> shifted(object, shiftMs)).toList(),
+                    contents.get().manifest().epochs());
+            totalBytes -= source.remote().bytes() - copy.remote().bytes();
+            return StoreResult.then(
+                    copy.stored().list(),
+                    listed -> Steps.forEachConcurrently(objects, OBJECTS_AT_A_TIME, object -> {
+                        var key = copy.stored().key(object.id(), ObjectKeys.Kind.LOG);
+                        boolean isThere = copy.isPlanned(key) || listed.getOrDefault(key, 0L) == object.sizeBytes();
+                        var copied = isThere ? Steps.done() : transfers.run(1, () -> copyObject(source, object, key));
+                        copied.thenAccept(_ -> copiedBytes += object.recordBytes());
+                        return copied;
+                    }));
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> copyObject(RestoredLog source, RemoteObject object, String key) {
+        if (!isWanted.getAsBoolean())
+            return Promise.completed(StoreResult.failed(
+                    StoreFailure.Kind.REFUSED, "the new topic was deleted, or another restore continues it"));
+        return new ObjectCopy(context, source.stored().partition())
+                .run(object, key)
+                .map(result -> result.map(isCopied -> {
+                    if (!isCopied)
+                        warn(
+                                source,
+                                "the offsets %d to %d are missing or corrupt; put their object at %s, or give them up with `millrace storage discard --missing`"
+                                        .formatted(
+                                                object.offsets().first(),
+                                                object.offsets().end() - 1,
+                                                key));
+                    return true;
+                }));
+    }
+
+    private static RemoteObject shifted(RemoteObject object, long shiftMs) {
+        var times = object.times();
+        return object.withTimes(new RemoteObject.Times(
+                times.firstAppendMs() + shiftMs, times.lastAppendMs() + shiftMs, times.purgeMs()));
+    }
+
+    private void warn(RestoredLog source, String warning) {
+        warnings.accept("partition %d: %s".formatted(source.stored().partition().index(), warning));
+    }
+
+    long copiedBytes() {
+        return copiedBytes;
+    }
+
+    long totalBytes() {
+        return totalBytes;
+    }
+}

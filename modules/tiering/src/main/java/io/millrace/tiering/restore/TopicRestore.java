@@ -1,0 +1,237 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.TopicCommand;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.ReservedTopics;
+import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.storage.StorageAnswer;
+import io.millrace.model.storage.StorageQuery;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.backup.Backup;
+import io.millrace.tiering.backup.Backups;
+import io.millrace.tiering.backup.GroupOffsets;
+import io.millrace.tiering.write.WriteContext;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Brings a topic from the store into the running cluster, with a new id: finds it, reserves the new topic, copies the
+/// objects, and has the controller elect leaders. Can be repeated at any node. Belongs to the first event loop.
+///
+/// Invariant: the objects are planned after the reservation, which stops deletions in the store.
+public final class TopicRestore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TopicRestore.class);
+
+    /// Further warnings are only logged.
+    private static final int MAX_WARNINGS = 1_000;
+
+    private final StoreAccess access;
+    private final Backups backups;
+    private final StorageQuery.RestoreTopic request;
+    private final TopicCopy copy;
+    private final List<String> warnings = new ArrayList<>();
+    private Uuid target = Uuid.ZERO_UUID;
+    private long backupWallMs;
+    private List<OffsetRange> partitions = List.of();
+
+    /// Of a failure.
+    private Errors code = Errors.KAFKA_STORAGE_ERROR;
+
+    /// @param isLatest false when a later restore into the same topic has begun at this node
+    public TopicRestore(
+            WriteContext context, Backups backups, StorageQuery.RestoreTopic request, BooleanSupplier isLatest) {
+        this.access = context.access();
+        this.backups = backups;
+        this.request = request;
+        this.copy = new TopicCopy(context, () -> isLatest.getAsBoolean() && isReserved(), this::warn);
+    }
+
+    /// Call this once.
+    public Promise<StorageAnswer> run() {
+        var found = StoreResult.then(
+                StoreResult.then(access.latestImage(), this::check),
+                _ -> new TopicSearch(access, request, this::warn).run());
+        return StoreResult.then(found, source -> source.map(this::restore).orElseGet(this::notFound))
+                .map(result -> {
+                    if (!(result instanceof StoreResult.Failed<Boolean>(var failure))) {
+                        LOG.info("topic {} was restored as {}", request.topic(), request.newName());
+                        return progress(true);
+                    }
+                    var reason = failure.message()
+                            + (isReserved()
+                                    ? ". Repeat the restore to continue it, or delete the topic " + request.newName()
+                                    : "");
+                    LOG.warn("topic {} was not restored: {}", request.topic(), reason);
+                    return new StorageAnswer.Failed(code, reason);
+                });
+    }
+
+    private Promise<StoreResult<Boolean>> check(ClusterImage image) {
+        var invalid = TopicNameRules.validate(request.newName());
+        if (invalid.isPresent()) return refuse(Errors.INVALID_TOPIC_EXCEPTION, invalid.get());
+        for (var name : List.of(request.topic(), request.newName()))
+            if (TopicNameRules.isInternal(name) || name.equals(TopicNameRules.SCHEMAS))
+                return refuse(Errors.INVALID_REQUEST, name + " comes back only with the whole cluster");
+        if (request.isUnadopted() && request.atMs() != null)
+            return refuse(Errors.INVALID_REQUEST, "unadopted records cannot be chosen by time");
+        if (image.readableTopic(request.newName())
+                .filter(topic -> !ReservedTopics.contains(image, topic.id()))
+                .isPresent())
+            return refuse(
+                    Errors.TOPIC_ALREADY_EXISTS,
+                    "topic %s exists. Choose another name with --as".formatted(request.newName()));
+        return access.check().mayWrite()
+                ? Steps.done()
+                : refuse(
+                        Errors.KAFKA_STORAGE_ERROR,
+                        "the store cannot be used: " + access.check().status().problem());
+    }
+
+    private Promise<StoreResult<Boolean>> notFound() {
+        var atMs = request.atMs();
+        return refuse(
+                Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                request.isUnadopted()
+                        ? "the store has no records of %s that this cluster lacks".formatted(request.topic())
+                        : "no backup%s has the topic %s; see `millrace storage backups`"
+                                .formatted(
+                                        atMs == null ? "" : " until " + Instant.ofEpochMilli(atMs), request.topic()));
+    }
+
+    private Promise<StoreResult<Boolean>> restore(TopicSource source) {
+        var id = source.topic().id();
+        backupWallMs = source.backup().wallMs();
+        for (var view : source.backup().image().viewsOf(id)) warn("the view %s is not restored".formatted(view.name()));
+        var planned = StoreResult.then(
+                reserve(source),
+                _ -> RestorePlan.of(
+                        source.backup(), topic -> topic.id().equals(id), access.store(), access.loop(), false));
+        return StoreResult.then(
+                planned,
+                plan -> StoreResult.then(
+                        copy.run(plan, target),
+                        logs -> restoreGroups(plan.backup(), id).flatMap(_ -> fill(source, logs))));
+    }
+
+    private Promise<StoreResult<Boolean>> reserve(TopicSource source) {
+        var creation = source.creation(request.newName(), access);
+        return StoreResult.then(send(new TopicCommand.ReserveTopic(creation)), _ -> {
+            target = access.image()
+                    .topic(request.newName())
+                    .map(Topic::id)
+                    .filter(id -> ReservedTopics.haveSameSource(
+                            id, creation.topics().getFirst().id()))
+                    .orElse(Uuid.ZERO_UUID);
+            return isReserved()
+                    ? Steps.done()
+                    : refuse(Errors.INVALID_REQUEST, "the new topic was deleted or replaced meanwhile");
+        });
+    }
+
+    /// Groups continue only in a topic that has its old name.
+    private Promise<Boolean> restoreGroups(Backup backup, Uuid source) {
+        if (!request.newName().equals(request.topic()) || !isReserved()) return Promise.completed(true);
+        var groups = new ArrayList<GroupOffsets>();
+        for (var group : backup.restoredGroups()) {
+            var offsets = group.offsets().stream()
+                    .filter(entry -> entry.partition().topicId().equals(source))
+                    .map(entry -> new GroupOffsets.Entry(
+                            new PartitionId(target, entry.partition().index()),
+                            entry.offset(),
+                            entry.metadata(),
+                            entry.skippedEnd()))
+                    .toList();
+            if (!offsets.isEmpty()) groups.add(new GroupOffsets(group.group(), group.isShareGroup(), offsets));
+        }
+        return backups.restoreGroups(groups).map(failed -> {
+            for (var group : groups)
+                if (failed.containsKey(group.group()))
+                    warn(
+                            "group %s did not get its offsets back (%s). Stop its members, and set these with `millrace group reset-offsets`: %s"
+                                    .formatted(group.group(), failed.get(group.group()), describe(group)));
+            return true;
+        });
+    }
+
+    private static String describe(GroupOffsets group) {
+        return group.offsets().stream()
+                .map(entry -> "%d in partition %d"
+                        .formatted(entry.offset(), entry.partition().index()))
+                .collect(Collectors.joining(", "));
+    }
+
+    private Promise<StoreResult<Boolean>> fill(TopicSource source, List<RestoredLog> logs) {
+        partitions = logs.stream()
+                .map(log ->
+                        new OffsetRange(log.remote().startOffset(), log.remote().endOffset()))
+                .toList();
+        if (logs.stream().noneMatch(log -> log.remote().hasRecords()))
+            warn("the store has no records of this topic. For an earlier topic of the same name, give --at");
+        var records =
+                new ArrayList<MetadataRecord>(List.of(new MetadataRecord.TopicCreated(target, request.newName())));
+        for (var log : logs) {
+            var partition = log.stored().partition();
+            var state = source.topic().partitions().get(partition.index());
+            records.add(
+                    new MetadataRecord.PartitionCreated(target, partition.index(), state.inEpoch(log.firstEpoch())));
+            records.add(new MetadataRecord.RemoteLogSet(partition, log.remote()));
+        }
+        var deadLetters = source.backup()
+                .image()
+                .provenance()
+                .deadLetterTopics()
+                .get(source.topic().id());
+        if (deadLetters != null) records.add(new MetadataRecord.DeadLetterSourcesSet(target, deadLetters));
+        return send(new TopicCommand.FillTopic(target, records));
+    }
+
+    /// Succeeds when this loop's image has the outcome.
+    private Promise<StoreResult<Boolean>> send(TopicCommand command) {
+        return access.context()
+                .peers()
+                .sendCommand(command, access.loop())
+                .flatMap(response -> response instanceof ControllerResponse.Refused refused
+                        ? refuse(refused.code(), refused.message())
+                        : access.latestImage().map(result -> result.map(_ -> true)));
+    }
+
+    private Promise<StoreResult<Boolean>> refuse(Errors error, String reason) {
+        code = error;
+        return Promise.completed(StoreResult.failed(StoreFailure.Kind.REFUSED, reason));
+    }
+
+    private boolean isReserved() {
+        return ReservedTopics.contains(access.image(), target);
+    }
+
+    private void warn(String warning) {
+        LOG.warn("restore of topic {}: {}", request.topic(), warning);
+        if (warnings.size() < MAX_WARNINGS) warnings.add(warning);
+    }
+
+    /// How far the restore is, while it runs.
+    public StorageAnswer progress() {
+        return progress(false);
+    }
+
+    private StorageAnswer progress(boolean isDone) {
+        return new StorageAnswer.RestoredTopic(
+                isDone, backupWallMs, copy.copiedBytes(), copy.totalBytes(), partitions, warnings);
+    }
+}

@@ -1,0 +1,138 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.ReservedTopics;
+import io.millrace.model.Promise;
+import io.millrace.model.storage.StorageQuery;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.backup.Backup;
+import io.millrace.tiering.backup.BackupKey;
+import io.millrace.tiering.backup.StoredBackups;
+import io.millrace.tiering.read.StoredObjects;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the [TopicSource] that an operator asks for. Changes nothing. Belongs to one event loop.
+final class TopicSearch {
+
+    private static final int PARTITIONS_AT_A_TIME = 4;
+    private static final Pattern PARTITION_FOLDER = Pattern.compile(".*/(0|[1-9][0-9]{0,3})/");
+
+    /// For a partition that no metadata knows. Its replicas mean nothing.
+    private static final PartitionState UNKNOWN_STATE = PartitionState.ofReplicas(List.of(0));
+
+    private final StoreAccess access;
+    private final StoredBackups stored;
+    private final StorageQuery.RestoreTopic request;
+    private final Consumer<String> warnings;
+    private @Nullable TopicSource found;
+
+    TopicSearch(StoreAccess access, StorageQuery.RestoreTopic request, Consumer<String> warnings) {
+        this.access = access;
+        this.stored = new StoredBackups(access.store(), access.loop(), access::onFileThread);
+        this.request = request;
+        this.warnings = warnings;
+    }
+
+    /// Empty if the store has no such topic, or with `isUnadopted`, no such records.
+    Promise<StoreResult<Optional<TopicSource>>> run() {
+        var searched = StoreResult.then(
+                stored.allContents(),
+                contents -> Steps.forEach(
+                        contents.until(Objects.requireNonNullElse(request.atMs(), Long.MAX_VALUE)),
+                        () -> found == null,
+                        this::read));
+        return StoreResult.then(
+                searched,
+                _ -> found == null || request.atMs() != null
+                        ? Promise.completed(StoreResult.of(Optional.ofNullable(found)))
+                        : StoreResult.then(withLaterPartitions(found), this::withLaterUploads));
+    }
+
+    private Promise<StoreResult<Boolean>> read(BackupKey key) {
+        return stored.readNewest(List.of(key))
+                .map(result -> result.map(search -> {
+                    var backup = search.backup();
+                    if (backup == null)
+                        warnings.accept("the backup %s cannot be read, and was passed over".formatted(key));
+                    else found = sourceIn(backup).orElse(null);
+                    return true;
+                }));
+    }
+
+    private Optional<TopicSource> sourceIn(Backup backup) {
+        var image = backup.image();
+        var folder = ObjectKeys.topicOf(request.topic() + "/");
+        if (folder.isPresent() && image.topic(folder.get()).isEmpty())
+            return request.isUnadopted() ? Optional.of(unnamed(backup, folder.get())) : Optional.empty();
+        return folder.flatMap(image::topic)
+                .or(() -> image.topic(request.topic()))
+                .filter(topic -> !ReservedTopics.contains(image, topic.id()))
+                .map(topic -> new TopicSource(backup, topic));
+    }
+
+    /// Nothing but its objects is known of such a topic, so it keeps all its records.
+    private TopicSource unnamed(Backup backup, Uuid id) {
+        var resource = ConfigResource.topic(request.newName());
+        var image = ClusterImage.EMPTY.after(
+                List.of(
+                        new MetadataRecord.ClusterCreated(backup.image().clusterId()),
+                        new MetadataRecord.StoreClockSet(
+                                backup.image().remoteLogs().clock()),
+                        new MetadataRecord.TopicCreated(id, request.newName()),
+                        new MetadataRecord.PartitionCreated(id, 0, UNKNOWN_STATE),
+                        new MetadataRecord.ConfigSet(resource, TopicSettings.RETENTION.name(), "-1"),
+                        new MetadataRecord.ConfigSet(resource, TopicSettings.RETENTION_BYTES.name(), "-1"),
+                        new MetadataRecord.ConfigSet(resource, TopicSettings.CLEANUP_POLICY.name(), "delete")),
+                0);
+        return new TopicSource(backup.withImage(image), image.topic(id).orElseThrow());
+    }
+
+    private Promise<StoreResult<TopicSource>> withLaterPartitions(TopicSource source) {
+        var id = source.topic().id();
+        return Steps.listAll(after -> access.store().listFolders(ObjectKeys.prefix(id), after, access.loop()))
+                .map(result -> result.map(folders -> {
+                    int last = folders.stream()
+                            .map(folder -> PARTITION_FOLDER.matcher(folder.key()))
+                            .filter(Matcher::matches)
+                            .mapToInt(match -> Integer.parseInt(match.group(1)))
+                            .max()
+                            .orElse(0);
+                    return source.after(
+                            IntStream.rangeClosed(source.topic().partitions().size(), last)
+                                    .<MetadataRecord>mapToObj(
+                                            index -> new MetadataRecord.PartitionCreated(id, index, UNKNOWN_STATE))
+                                    .toList());
+                }));
+    }
+
+    private Promise<StoreResult<Optional<TopicSource>>> withLaterUploads(TopicSource source) {
+        var records = new ArrayList<MetadataRecord>();
+        return Steps.forEachConcurrently(source.partitions(), PARTITIONS_AT_A_TIME, partition -> {
+                    var objects = new StoredObjects(access.store(), access.loop(), partition);
+                    var later = request.isUnadopted()
+                            ? new LaterManifestSearch(objects, access.image()).findUnadopted()
+                            : new LaterManifestSearch(objects, source.backup().image()).findContinuation();
+                    return later.map(result -> result.map(log ->
+                            log.isPresent() && records.add(new MetadataRecord.RemoteLogSet(partition, log.get()))));
+                })
+                .map(result -> result.map(_ -> request.isUnadopted() && records.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(source.after(records))));
+    }
+}

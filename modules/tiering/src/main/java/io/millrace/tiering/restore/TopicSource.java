@@ -1,0 +1,74 @@
+package io.millrace.tiering.restore;
+
+import io.millrace.config.ConfigKey;
+import io.millrace.config.ConfigValues;
+import io.millrace.config.ServerSettings;
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.controller.ConfigCommand.ConfigEntry;
+import io.millrace.metadata.controller.TopicCommand;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.ReservedTopics;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.PartitionId;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.backup.Backup;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// The topic that a [TopicRestore] copies.
+///
+/// @param backup has the topic, with the remote logs that are wanted
+record TopicSource(Backup backup, Topic topic) {
+
+    private static final List<ConfigKey<?>> RETENTION =
+            List.of(TopicSettings.RETENTION, TopicSettings.RETENTION_BYTES, TopicSettings.CLEANUP_POLICY);
+
+    /// The creation of a topic like this one, with no more replicas than the cluster has nodes.
+    TopicCommand.CreateTopics creation(String name, StoreAccess access) {
+        var image = access.image();
+        var settings = settings(access.context().topicValues().apply(image, ""));
+        var id = ReservedTopics.newId(
+                Objects.hash(topic.id(), topic.partitions().size(), settings), access.randomNumber());
+        var ownFactor = settings.remove(TopicSettings.REPLICATION_FACTOR.name());
+        int factor = ownFactor == null
+                ? -1
+                : Math.min(Integer.parseInt(ownFactor.strip()), image.nodes().size());
+        var entries = settings.entrySet().stream()
+                .map(entry -> new ConfigEntry(entry.getKey(), entry.getValue()))
+                .toList();
+        var defaults = new TopicCommand.CreationDefaults(
+                1, access.context().serverValues().apply(image).get(ServerSettings.REPLICATION_FACTOR));
+        return new TopicCommand.CreateTopics(
+                List.of(new TopicCommand.NewTopic(name, id, topic.partitions().size(), factor, List.of(), entries)),
+                defaults,
+                image.topics().size(),
+                false);
+    }
+
+    /// A default that has changed since the backup must not delete the restored records.
+    private SortedMap<String, String> settings(ConfigValues defaults) {
+        var settings = new TreeMap<>(backup.image().config(ConfigResource.topic(topic.name())));
+        var earlier = backup.topicDefaults();
+        if (earlier != null)
+            for (var key : RETENTION)
+                if (!ConfigValues.of(earlier).get(key).equals(defaults.get(key)))
+                    settings.putIfAbsent(key.name(), earlier.getOrDefault(key.name(), key.defaultText()));
+        return settings;
+    }
+
+    /// This source after changes to its image.
+    TopicSource after(List<MetadataRecord> records) {
+        var image = backup.image().after(records, backup.image().index());
+        return new TopicSource(backup.withImage(image), image.topic(topic.id()).orElseThrow());
+    }
+
+    List<PartitionId> partitions() {
+        return IntStream.range(0, topic.partitions().size())
+                .mapToObj(index -> new PartitionId(topic.id(), index))
+                .toList();
+    }
+}

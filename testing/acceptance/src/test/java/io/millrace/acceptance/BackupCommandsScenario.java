@@ -1,0 +1,272 @@
+package io.millrace.acceptance;
+
+import static io.millrace.acceptance.TestTopics.get;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.CliRun;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Flushes and restores with the default times, so that nothing reaches the store by itself.
+@MillraceOnly("Kafka has no backups")
+@Tag("nightly")
+class BackupCommandsScenario {
+
+    private static final String TOKEN = "ab".repeat(32);
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    private final List<StoreNode> nodes = new ArrayList<>();
+    private final Map<String, String> settings = new HashMap<>(Map.of("object.store.backup.retention.ms", "600000"));
+    private final Path folder;
+    private final String url;
+
+    BackupCommandsScenario(@TempDir Path folder) {
+        this.folder = folder;
+        this.url = "file://" + folder;
+    }
+
+    @AfterEach
+    void stopAll() {
+        nodes.forEach(StoreNode::close);
+    }
+
+    private StoreNode start(String... options) {
+        nodes.add(new StoreNode(settings, options));
+        return nodes.getLast();
+    }
+
+    private StoreNode startCluster(int size) {
+        var first =
+                start("--object-store", url, "--token", TOKEN, "--new-cluster").awaitReady();
+        for (int i = 1; i < size; i++) start("--object-store", url, "--token", TOKEN, "--join", first.clusterAddress());
+        nodes.forEach(StoreNode::awaitReady);
+        try (var admin = first.admin()) {
+            Await.until(
+                    "all voters",
+                    () -> get(admin.describeMetadataQuorum().quorumInfo())
+                                    .voters()
+                                    .size()
+                            == size);
+        }
+        cli(first, 0, "topic create orders --partitions 1");
+        cli(first, 0, "produce orders a b");
+        return first;
+    }
+
+    private static String cli(StoreNode node, int exitCode, String command) {
+        var run =
+                CliRun.at(node.bootstrap(), new byte[0], command.split(" ", -1)).exits(exitCode);
+        return exitCode == 0 ? run.out() : run.out() + run.err();
+    }
+
+    /// @return the time of the backup, for `--at`
+    private static String flush(StoreNode node) throws IOException {
+        return "@"
+                + new ObjectMapper()
+                        .readTree(cli(node, 0, "storage flush --json"))
+                        .at("/backupMs");
+    }
+
+    private static void stop(List<StoreNode> stopping) {
+        stopping.forEach(node -> node.process().terminate());
+        stopping.forEach(node -> node.process().awaitExit(Duration.ofSeconds(25)));
+    }
+
+    private String owner() throws IOException {
+        return Files.readString(folder.resolve("cluster")).strip();
+    }
+
+    private String launch(String... arguments) {
+        var command = new ArrayList<>(List.of(Millrace.launcher().toString()));
+        command.addAll(List.of(arguments));
+        try (var process = ChildProcess.start("millrace", folder, command, new Millrace().environment())) {
+            return String.join("\n", process.awaitSuccess().lines());
+        }
+    }
+
+    private static void assertHas(String expected, String text) {
+        assertTrue(text.contains(expected), text);
+    }
+
+    @Test
+    void aDeletedTopicComesBackAndNodesThatStopTogetherFlushIt() throws Exception {
+        var node = startCluster(3);
+        var early = flush(node);
+        try (var admin = node.admin()) {
+            get(admin.alterConsumerGroupOffsets("billing", Map.of(ORDERS, new OffsetAndMetadata(2)))
+                    .all());
+            get(admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(1)))
+                    .all());
+            cli(node, 0, "config set retention.ms=123456789 --topic orders");
+            cli(node, 0, "produce orders c");
+            cli(node, 0, "topic restore orders --as early --at " + early);
+            flush(node);
+            assertHas("--as", cli(node, 1, "topic restore orders"));
+            get(admin.deleteTopics(List.of("orders")).all());
+            flush(node);
+
+            assertHas("orders-0: offsets 1 to 2", cli(node, 0, "topic restore orders"));
+
+            var offsets = get(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata());
+            assertEquals(2, TestTopics.getValue(offsets, ORDERS).offset());
+        }
+        cli(node, 0, "produce orders d");
+        assertEquals(List.of("b", "c", "d"), node.values("orders"));
+        assertEquals(List.of("a", "b"), node.values("early"));
+        assertHas("123456789", cli(node, 0, "topic describe orders --json"));
+        assertHas("no backup has the topic nowhere", cli(node, 4, "topic restore nowhere"));
+        cli(node, 0, "storage verify --deep");
+
+        stop(nodes);
+
+        assertHas("orders-0: offsets 1 to 3", launch("start", "--restore-from", url, "--dry-run"));
+    }
+
+    @Test
+    void nodesThatStopInTurnFlushWhileTheyHaveAQuorum() throws Exception {
+        var node = startCluster(3);
+        try (var admin = node.admin()) {
+            get(admin.createTopics(List.of(new NewTopic("single", Map.of(0, List.of(1)))))
+                    .all());
+        }
+        cli(node, 0, "produce single x");
+
+        stop(List.of(node));
+        var output = cli(nodes.get(1), 1, "storage flush");
+        assertHas("uploaded 2 records", output);
+        assertHas("single-0: no leader", output);
+        cli(nodes.get(1), 0, "produce orders c");
+        stop(nodes.subList(1, 2));
+        stop(nodes.subList(2, 3));
+
+        var report = launch("start", "--restore-from", url, "--dry-run", "--json");
+        assertHas("orders-0: offsets 0 to 2", report);
+        assertHas("single-0: offsets 0 to 0", report);
+    }
+
+    @Test
+    void aRestoreToAnEarlierTimeLeavesTheLaterRecordsToBeAdopted() throws Exception {
+        var old = startCluster(1);
+        var early = flush(old);
+        cli(old, 0, "produce orders c");
+        stop(nodes);
+        var oldOwner = owner();
+        assertHas(oldOwner + " (owner)", launch("storage", "backups", "--object-store", url));
+
+        StoreNode restored;
+        try (var taken = new ServerSocket()) {
+            restored = start("--restore-from", url, "--take-over", oldOwner, "--at", early);
+            var plan = restored.dataDir().resolve("restore.planned");
+            Await.until("the plan", () -> Files.exists(plan));
+            taken.bind(new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(),
+                    URI.create("//" + restored.bootstrap()).getPort()));
+            assertEquals(1, restored.process().awaitExit(Await.DEFAULT_TIMEOUT));
+        }
+        assertEquals(oldOwner, owner());
+        restored.restart();
+        cli(restored.awaitReady(), 0, "produce orders x y");
+        flush(restored);
+
+        cli(restored, 0, "topic restore orders --unadopted --as other");
+
+        assertEquals(List.of("a", "b", "x", "y"), restored.values("orders"));
+        assertEquals(List.of("a", "b", "c"), restored.values("other"));
+        assertHas(oldOwner, cli(restored, 0, "storage backups"));
+        cli(restored, 4, "topic restore other --unadopted --as none");
+    }
+
+    @Test
+    void anInterruptedRestoreOfATopicHasNoLeadersAndIsContinued() throws Exception {
+        var node = startCluster(1);
+        try (var producer = node.producer(Map.of("transactional.id", "open"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("orders", "aborted")).get();
+            assertHas("orders-0: a transaction is open", cli(node, 1, "storage flush"));
+            producer.abortTransaction();
+        }
+        flush(node);
+        var obstacle = Files.createDirectories(folder.resolve("notes").resolve(owner()))
+                .resolve("topics");
+        Files.createFile(obstacle);
+
+        assertHas("Repeat the restore", cli(node, 1, "topic restore orders --as copy --at -0s"));
+        node.restart();
+        try (var admin = node.awaitReady().admin()) {
+            var topic = TestTopics.getValue(
+                    get(admin.describeTopics(List.of("copy")).allTopicNames()), "copy");
+            assertNull(topic.partitions().getFirst().leader());
+        }
+        Files.delete(obstacle);
+        flush(node);
+        assertHas("while the topic copy is restored", cli(node, 1, "storage status"));
+        cli(node, 0, "topic restore orders --as copy");
+
+        assertEquals(List.of("a", "b"), node.values("copy"));
+        cli(node, 0, "storage status");
+    }
+
+    @Test
+    void aClusterFromASnapshotAdoptsTopicsAndUploadsThatItNeverKnew(@TempDir Path snapshot) throws Exception {
+        var node = startCluster(1);
+        stop(nodes);
+        copy(node.dataDir(), snapshot.resolve("data"));
+        node.restart();
+        cli(node.awaitReady(), 0, "topic create later --partitions 1");
+        cli(node, 0, "produce later x");
+        flush(node);
+        copy(folder.resolve("backups"), snapshot.resolve("backups"));
+        cli(node, 0, "produce later y");
+        cli(node, 0, "produce nameless z");
+        String prefix;
+        try (var admin = node.admin()) {
+            var id = TestTopics.getValue(
+                            get(admin.describeTopics(List.of("nameless")).allTopicNames()), "nameless")
+                    .topicId();
+            prefix = "topics/%016x%016x".formatted(id.getMostSignificantBits(), id.getLeastSignificantBits());
+        }
+        stop(nodes);
+        copy(snapshot.resolve("backups"), folder.resolve("backups"));
+        copy(snapshot.resolve("data"), node.dataDir());
+        node.restart();
+
+        assertHas("is newer than this cluster", cli(node.awaitReady(), 1, "storage flush"));
+        cli(node, 0, "topic restore later --as adopted");
+        cli(node, 0, "topic restore " + prefix + " --unadopted --as found");
+        cli(node, 0, "storage discard --yes");
+        flush(node);
+
+        assertEquals(List.of("x", "y"), node.values("adopted"));
+        assertEquals(List.of("z"), node.values("found"));
+    }
+
+    private static void copy(Path source, Path target) throws IOException {
+        if (Files.exists(target)) TempDirectories.delete(target);
+        try (var files = Files.walk(source)) {
+            for (var file : files.toList()) Files.copy(file, target.resolve(source.relativize(file)));
+        }
+    }
+}
