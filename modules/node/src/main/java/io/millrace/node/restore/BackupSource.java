@@ -2,7 +2,6 @@ package io.millrace.node.restore;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
-import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -122,22 +121,7 @@ public final class BackupSource implements AutoCloseable {
         var backup = search.backup();
         if (backup == null)
             throw failure("all its backups are damaged (%s)".formatted(String.join("; ", search.damaged())));
-        return new Found(withUsedProducerIds(backup, contents), contents, search.damaged());
-    }
-
-    /// A cluster that was restored from the same backup before has given out the ids that follow it.
-    private Backup withUsedProducerIds(Backup backup, StoredBackups.Contents contents)
-            throws StartupException, InterruptedException {
-        var image = backup.image();
-        var others = contents.candidates().stream()
-                .filter(key -> !key.clusterId().equals(image.clusterId()))
-                .toList();
-        var other = require(() -> stored.readNewest(others)).backup();
-        long nextId = other == null ? 0 : other.image().properties().nextProducerId();
-        return nextId <= image.properties().nextProducerId()
-                ? backup
-                : backup.withImage(
-                        image.after(List.of(new MetadataRecord.ProducerIdsAllocated(0, nextId)), image.index()));
+        return new Found(backup, contents, search.damaged());
     }
 
     /// Watches the store until its owner has taken no backup for a while. The wall clock decides only if the
