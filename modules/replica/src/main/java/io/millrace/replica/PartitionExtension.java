@@ -83,6 +83,11 @@ public interface PartitionExtension {
         return null;
     }
 
+    /// Whether batches of this producer are [held back][#holdBack].
+    default boolean isHolding(long producerId) {
+        return false;
+    }
+
     /// Whether a batch only makes records go away. Then no disk quota refuses it, and it may use the reserve of
     /// the disk. Called only for a batch that would be refused otherwise.
     default boolean onlyDeletes(RecordBatch batch, AppendOptions options) {

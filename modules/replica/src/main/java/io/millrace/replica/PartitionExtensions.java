@@ -69,6 +69,12 @@ final class PartitionExtensions implements PartitionExtension {
     }
 
     @Override
+    public boolean isHolding(long producerId) {
+        for (var extension : all) if (extension.isHolding(producerId)) return true;
+        return false;
+    }
+
+    @Override
     public boolean onlyDeletes(RecordBatch batch, AppendOptions options) {
         for (var extension : all) if (extension.onlyDeletes(batch, options)) return true;
         return false;

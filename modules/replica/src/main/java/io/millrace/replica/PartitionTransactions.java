@@ -96,12 +96,12 @@ final class PartitionTransactions {
                 : appender.refuseEarly(batch, release);
     }
 
-    /// Whether `batch` may be the first of its producer epoch in the log.
+    /// Whether `batch` may be the first of its producer epoch in the log, or follow batches that are held back.
     private boolean mayStartWith(RecordBatch batch, AppendOptions options) {
         if (!options.verifier().hasEpochPerTransaction()) return lowestSequences.mayBeNext(batch);
         var known = log.producers().find(batch.producerId());
         boolean hasSent = known != null && known.lastSequence() >= 0;
-        return hasSent || batch.baseSequence() == 0;
+        return hasSent || batch.baseSequence() == 0 || appender.extensions().isHolding(batch.producerId());
     }
 
     private Promise<AppendResult> verify(RecordBatch batch, AppendOptions options, Runnable release) {

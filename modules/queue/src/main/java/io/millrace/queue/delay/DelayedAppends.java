@@ -148,6 +148,11 @@ public final class DelayedAppends implements PartitionExtension {
         return entry.promise();
     }
 
+    @Override
+    public boolean isHolding(long producerId) {
+        return queues.containsKey(producerId);
+    }
+
     private void appendNext(Queue queue) {
         while (!queue.isStoring && !queue.entries.isEmpty()) {
             var first = queue.entries.getFirst();
