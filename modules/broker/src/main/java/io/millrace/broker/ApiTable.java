@@ -70,10 +70,10 @@ import io.millrace.broker.security.ScramCredentialsHandler;
 import io.millrace.broker.telemetry.TelemetryHandlers;
 import io.millrace.broker.txn.AddOffsetsToTxnHandler;
 import io.millrace.broker.txn.AddPartitionsToTxnHandler;
+import io.millrace.broker.txn.CutHandler;
 import io.millrace.broker.txn.DescribeTransactionsHandler;
 import io.millrace.broker.txn.EndTxnHandler;
 import io.millrace.broker.txn.InitProducerIdHandler;
-import io.millrace.broker.txn.ListTransactionsHandler;
 import io.millrace.broker.txn.ProducerIdOnDemand;
 import io.millrace.broker.txn.WriteTxnMarkersHandler;
 import io.millrace.model.Promise;
@@ -321,7 +321,7 @@ public final class ApiTable {
                 ApiKeys.LIST_TRANSACTIONS,
                 0,
                 2,
-                new SequentialHandler<>(new ListTransactionsHandler(transactions), loops, _ -> true));
+                new SequentialHandler<>(new CutHandler(context.shards(), transactions, groups), loops, _ -> true));
         register(
                 ApiKeys.CONSUMER_GROUP_HEARTBEAT,
                 0,

@@ -6,6 +6,8 @@ import io.millrace.log.Log;
 import io.millrace.log.SegmentSpan;
 import io.millrace.log.TierableLog;
 import io.millrace.log.config.LogConfig;
+import io.millrace.log.producer.LastDelivery;
+import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.controller.StoreCommand.Replacement;
 import io.millrace.metadata.image.ClusterLevel;
@@ -38,6 +40,7 @@ public final class PartitionTiers {
     private final Log log;
     private final ShardReplication replication;
     private final boolean mayBeTiered;
+    private long settledEnd;
 
     PartitionTiers(Partition partition, Log log, ShardReplication replication) {
         this.partition = partition;
@@ -104,6 +107,34 @@ public final class PartitionTiers {
 
     public TierableLog local() {
         return log.tierableLog();
+    }
+
+    /// For a backup.
+    public TransactionPosition transactions() {
+        return log.producers().position(partition.highWatermark(), partition.lastStableOffset());
+    }
+
+    /// The local log has had no transactions before this offset.
+    public long plainEnd() {
+        return Math.min(log.producers().firstTransactionOffset(), partition.highWatermark());
+    }
+
+    /// For a backup; null if none is known.
+    public @Nullable LastDelivery lastDelivery() {
+        return partition.config().hadDelays() ? log.producers().lastDelivery() : null;
+    }
+
+    /// No restore from the newest backup, or a later backup, gives up transactions before this offset.
+    public void onSettled(long offset) {
+        settledEnd = offset;
+    }
+
+    /// The store is compacted only before this offset. Otherwise a value that a restore gives up could replace a
+    /// value that it keeps.
+    public long compactionLimit() {
+        boolean mayBeRolledBack =
+                log.producers().hasMarkers() && replication.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS);
+        return mayBeRolledBack ? settledEnd : Long.MAX_VALUE;
     }
 
     /// The first offset that is not deleted.

@@ -82,6 +82,11 @@ public final class GroupCoordinator
                 new ConsumerRetention(context.nodeId(), shards, clients.all().getFirst(), context.metrics());
     }
 
+    /// See [CoordinatorRuntime#loadedOn]. Called on the shard's loop.
+    public Map<Integer, GroupStateMachine> loadedOn(Shard shard) {
+        return coordinators.loadedOn(shard);
+    }
+
     /// What has happened lately in the groups of this node.
     public GroupHistory history() {
         return history;

@@ -5,6 +5,7 @@ import io.millrace.coordinator.txn.TxnCoordinatorConfig;
 import io.millrace.coordinator.txn.TxnPartition;
 import io.millrace.coordinator.txn.TxnRecord;
 import io.millrace.coordinator.txn.TxnResponse;
+import io.millrace.coordinator.txn.TxnState;
 import io.millrace.coordinator.txn.TxnStateMachine;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
@@ -21,13 +22,17 @@ import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.request.coordinator.CoordinatorKind;
 import io.millrace.request.coordinator.CoordinatorRuntime;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
+import io.millrace.tiering.cut.HeldCommits;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +49,44 @@ public final class TransactionCoordinator implements TxnCommandRouter {
     private final PerShard<BrokerClients> markerRetryClients;
 
     private final PerShard<BrokerClients> verificationClients;
+    private final Shards shards;
+    private final PerShard<CommitGate> gates;
+    private final PerShard<CommitDrain> drains;
 
     public TransactionCoordinator(ShardContext context, Shards shards, TxnCoordinatorConfig config) {
         this.coordinators = new CoordinatorRuntime<>(new Kind(config), context, shards);
         this.markerClients = BrokerClients.perShard(context, shards, "markers");
         this.markerRetryClients = BrokerClients.perShard(context, shards, "late markers");
         this.verificationClients = BrokerClients.perShard(context, shards, "transactions");
+        this.shards = shards;
+        this.gates = new PerShard<>(shards, shard -> new CommitGate(shard.loop()));
+        this.drains = new PerShard<>(shards, shard -> new CommitDrain(shard.loop(), () -> listPreparedCommits(shard)));
+    }
+
+    private Promise<Map<Integer, TxnResponse>> listPreparedCommits(Shard caller) {
+        return coordinators.submitToEach(
+                caller,
+                token -> new TxnCommand.ListAll(token, Set.of(TxnState.PREPARE_COMMIT.kafkaName()), Set.of(), -1));
+    }
+
+    /// Holds new commits back, and waits for the markers of earlier commits. Tasks between loops keep their order, so
+    /// a commit that has passed its gate reaches its coordinator before the wait begins.
+    Promise<HeldCommits> holdCommits(Shard caller, long holdId) {
+        return onAllGates(caller, gate -> gate.hold(holdId))
+                .flatMap(isHeld -> isHeld ? drains.of(caller).await() : Promise.completed(HeldCommits.NONE));
+    }
+
+    /// Whether the hold has lasted until now.
+    Promise<Boolean> releaseCommits(Shard caller, long holdId) {
+        return onAllGates(caller, gate -> gate.release(holdId));
+    }
+
+    private Promise<Boolean> onAllGates(Shard caller, Predicate<CommitGate> action) {
+        return Promise.allOf(shards.all().stream()
+                        .map(shard -> shards.call(
+                                shard, caller, _ -> Promise.completed(action.test(gates.of(shard))), () -> false))
+                        .toList())
+                .map(results -> !results.contains(false));
     }
 
     /// Starts and stops coordinators according to the partitions that this node leads. Called on the shard's loop
@@ -73,6 +110,9 @@ public final class TransactionCoordinator implements TxnCommandRouter {
 
     @Override
     public Promise<TxnResponse> submit(Shard caller, String id, LongFunction<TxnCommand> command) {
+        var gate = gates.of(caller);
+        if (gate.isHeld() && command.apply(0) instanceof TxnCommand.EndTxn end && end.commit())
+            return gate.whenOpen().flatMap(_ -> coordinators.submit(caller, id, command));
         return coordinators.submit(caller, id, command);
     }
 

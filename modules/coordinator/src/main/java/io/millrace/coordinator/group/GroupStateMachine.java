@@ -90,6 +90,7 @@ import io.millrace.coordinator.group.streams.StreamsLeaveRules;
 import io.millrace.model.statemachine.Decision;
 import io.millrace.model.statemachine.StateMachine;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -444,6 +445,14 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
             var group = new StreamsGroup(id, offsets(record));
             groups.put(id, group);
             group.apply(record);
+        }
+    }
+
+    /// Visits the groups whose offsets are committed in transactions, with the ids of those producers.
+    public void forEachTransactionalGroup(BiConsumer<String, List<Long>> visitor) {
+        for (var group : groups.values()) {
+            var committers = group.offsets().committers();
+            if (!committers.isEmpty()) visitor.accept(group.id(), List.copyOf(committers));
         }
     }
 

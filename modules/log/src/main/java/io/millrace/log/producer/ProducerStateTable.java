@@ -5,15 +5,18 @@ import io.millrace.log.index.AbortedTransaction;
 import io.millrace.logdir.ProducerBudget;
 import io.millrace.model.Clock;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.record.DelayProducers;
 import io.millrace.model.record.OneTimeProducers;
 import io.millrace.model.record.ProducerIdRanges;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.model.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -54,6 +57,12 @@ public final class ProducerStateTable {
     private final Clock clock;
     private final RecentProducers states;
     private final UnstableTransactions unstableTransactions = new UnstableTransactions();
+
+    // see TransactionPosition
+    private long markerEnd;
+    private long committedEnd;
+
+    private long firstTransactionOffset = Long.MAX_VALUE;
 
     /// A table that takes memory of `budget` until [#releaseBudget].
     public ProducerStateTable(Clock clock, ProducerBudget budget) {
@@ -155,12 +164,21 @@ public final class ProducerStateTable {
         boolean isNew = state == null;
         if (state == null) state = new ProducerState(batch.producerId(), batch.producerEpoch());
         long oldTxnFirstOffset = state.txnFirstOffset();
+        if (batch.isTransactional() || batch.isMarker())
+            firstTransactionOffset = Math.min(firstTransactionOffset, batch.baseOffset());
+        if (batch.isMarker()) onMarker(batch, state);
         state.onAppended(batch, nowNs);
         put(state, isNew);
         if (state.txnFirstOffset() == oldTxnFirstOffset) return null;
         if (oldTxnFirstOffset != ProducerState.NONE) return onTransactionEnded(oldTxnFirstOffset, batch);
         unstableTransactions.onBegin(state.txnFirstOffset());
         return null;
+    }
+
+    private void onMarker(RecordBatch control, ProducerState before) {
+        markerEnd = control.endOffset();
+        var marker = TransactionMarker.parse(control);
+        if (marker != null && marker.isCommit()) committedEnd = Math.max(committedEnd, before.lastOffset() + 1);
     }
 
     private void put(ProducerState state, boolean isNew) {
@@ -179,9 +197,9 @@ public final class ProducerStateTable {
     /// The first offset of the first transaction that is open, or whose marker is not committed;
     /// `Long.MAX_VALUE` when there is none. The last stable offset is based on it.
     ///
-    /// @param committedEnd the high watermark
-    public long firstUnstableOffset(long committedEnd) {
-        return unstableTransactions.firstUnstable(committedEnd);
+    /// @param highWatermark of the partition
+    public long firstUnstableOffset(long highWatermark) {
+        return unstableTransactions.firstUnstable(highWatermark);
     }
 
     /// Takes over the recently completed transactions of `other`.
@@ -199,6 +217,35 @@ public final class ProducerStateTable {
     public boolean isInTransaction(long producerId, short epoch) {
         var state = states.find(producerId);
         return state != null && state.isInTransaction(epoch);
+    }
+
+    /// Where the transactions stand now.
+    public TransactionPosition position(long highWatermark, long lastStableOffset) {
+        var open = new TreeMap<Long, Long>();
+        if (hasOpenTransactions())
+            states.stream()
+                    .filter(state -> state.txnFirstOffset() != ProducerState.NONE)
+                    .forEach(state -> open.put(state.producerId, state.txnFirstOffset()));
+        return new TransactionPosition(highWatermark, lastStableOffset, markerEnd, committedEnd, open);
+    }
+
+    /// No transaction of a known producer begins before this offset; `Long.MAX_VALUE` if there has been none.
+    public long firstTransactionOffset() {
+        return firstTransactionOffset;
+    }
+
+    /// False if no transaction has ended, or only those of producers that had expired when the log was opened.
+    public boolean hasMarkers() {
+        return markerEnd > 0;
+    }
+
+    /// Null if no producer of delayed records is known.
+    public @Nullable LastDelivery lastDelivery() {
+        return states.stream()
+                .filter(state -> DelayProducers.isDelayProducer(state.producerId))
+                .max(Comparator.comparingLong(ProducerState::lastOffset))
+                .map(state -> new LastDelivery(state.producerId, state.lastSequence(), state.lastOffset() + 1))
+                .orElse(null);
     }
 
     public boolean hasOpenTransactions() {
@@ -237,6 +284,9 @@ public final class ProducerStateTable {
     void clear() {
         states.clear();
         unstableTransactions.resetTo(0, List.of());
+        markerEnd = 0;
+        committedEnd = 0;
+        firstTransactionOffset = Long.MAX_VALUE;
     }
 
     public List<ProducerSnapshot.Entry> toSnapshot() {
@@ -285,6 +335,9 @@ public final class ProducerStateTable {
             for (var entry : ProducerSnapshot.entriesOfProducer(entries, index)) state.restore(entry, lastSeenNs);
             put(state, true);
         }
+        markerEnd = hasTransactions() ? offset : 0;
+        committedEnd = markerEnd;
+        firstTransactionOffset = hasMarkers() ? 0 : Long.MAX_VALUE;
         unstableTransactions.resetTo(
                 offset,
                 states.stream()

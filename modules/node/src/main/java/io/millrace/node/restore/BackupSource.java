@@ -3,14 +3,12 @@ package io.millrace.node.restore;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.model.Clock;
-import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.node.startup.StartupException;
 import io.millrace.store.ObjectStore;
 import io.millrace.store.ObjectStores;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
-import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.BackupKey;
 import io.millrace.tiering.backup.FileThread;
@@ -18,10 +16,8 @@ import io.millrace.tiering.backup.StoredBackups;
 import io.millrace.tiering.restore.RestorePlan;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -38,7 +34,6 @@ public final class BackupSource implements AutoCloseable {
 
     private static final int MAX_ATTEMPTS = 4;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-    private static final int MAX_MANIFESTS_AT_A_TIME = 16;
 
     /// A store refuses the requests of a machine whose clock is off by more.
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(15);
@@ -56,16 +51,7 @@ public final class BackupSource implements AutoCloseable {
 
         /// A read-only cluster has its own groups.
         Found withoutGroups() {
-            return new Found(
-                    new Backup(
-                            backup.image(),
-                            backup.wallMs(),
-                            backup.intervalMs(),
-                            List.of(),
-                            backup.schemas(),
-                            backup.topicDefaults()),
-                    contents,
-                    damaged);
+            return new Found(backup.withGroups(List.of()), contents, damaged);
         }
     }
 
@@ -202,22 +188,6 @@ public final class BackupSource implements AutoCloseable {
 
     void write(RestorePlan plan, String clusterId) throws StartupException, InterruptedException {
         require(() -> plan.write(clusterId));
-    }
-
-    /// The greatest timestamp of each partition whose manifest can be read.
-    Map<PartitionId, Long> newestTimestamps(RestorePlan plan) throws StartupException, InterruptedException {
-        var timestamps = new HashMap<PartitionId, Long>();
-        require(() -> Steps.forEachConcurrently(
-                List.copyOf(plan.logs().values()),
-                MAX_MANIFESTS_AT_A_TIME,
-                log -> log.contents()
-                        .map(result -> result.map(contents -> {
-                            contents.ifPresent(found -> timestamps.put(
-                                    log.stored().partition(),
-                                    found.manifest().totals().maxTimestampMs()));
-                            return true;
-                        }))));
-        return timestamps;
     }
 
     private <T> T require(Supplier<Promise<StoreResult<T>>> request) throws StartupException, InterruptedException {

@@ -131,7 +131,7 @@ public final class Restore implements AutoCloseable {
         boolean isReadOnly = settings.get(ObjectStoreSettings.READ_ONLY);
         var found = isReadOnly ? whole.withoutGroups() : whole;
         var plan = source.plan(found.backup(), isReadOnly);
-        var report = new RestoreReport(source.location(), found, plan, source.newestTimestamps(plan), isReadOnly);
+        var report = new RestoreReport(source.location(), found, plan, isReadOnly);
         var defaults = new RestoredDefaults(plan.backup(), settings);
         return new Prepared(source, plan, defaults, report.text() + defaults.report() + otherBackups(found));
     }

@@ -12,19 +12,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /// Tells the operator what a restore brings back, and up to where.
 ///
-/// @param location   of the object store
-/// @param timestamps see [BackupSource#newestTimestamps]
-record RestoreReport(
-        String location,
-        BackupSource.Found found,
-        RestorePlan plan,
-        Map<PartitionId, Long> timestamps,
-        boolean isReadOnly) {
+/// @param location of the object store
+record RestoreReport(String location, BackupSource.Found found, RestorePlan plan, boolean isReadOnly) {
 
     /// Lines, each with its line break.
     String text() {
@@ -43,6 +36,7 @@ record RestoreReport(
         }
         if (!empty.isEmpty())
             lines.add("  no records in the store (not tiered, or nothing uploaded): " + String.join(", ", empty));
+        addFindings(plan.findings(), lines);
         int replicas = topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .mapToInt(state -> state.target().size())
@@ -81,8 +75,8 @@ record RestoreReport(
             var partition = new PartitionId(topic.id(), index);
             var log = plan.backup().image().remoteLogs().of(partition);
             var records = log.hasRecords()
-                    ? "offsets %d to %d%s".formatted(log.startOffset(), log.endOffset() - 1, newest(partition))
-                    : "no records, continues at offset " + log.endOffset();
+                    ? "offsets %d to %d%s".formatted(log.startOffset(), log.endOffset() - 1, completeness(partition))
+                    : "no records, continues at offset " + log.endOffset() + completeness(partition);
             var warnings = Objects.requireNonNull(plan.logs().get(partition)).warnings();
             lines.add("  %s-%d: %s%s"
                     .formatted(
@@ -93,10 +87,23 @@ record RestoreReport(
         }
     }
 
-    private String newest(PartitionId partition) {
-        var timestampMs = timestamps.get(partition);
-        if (timestampMs == null) return "";
-        return timestampMs < 0 ? ", without timestamps" : ", up to " + time(timestampMs);
+    private String completeness(PartitionId partition) {
+        return Objects.requireNonNull(plan.logs().get(partition))
+                .completeness()
+                .map(known -> (known.isEstimate() ? ", up to about " : ", up to ") + time(known.wallMs()))
+                .orElse("");
+    }
+
+    private static void addFindings(RestorePlan.Findings findings, List<String> lines) {
+        if (!findings.rolledBackTopics().isEmpty())
+            lines.add("  topics that end before their last upload, so that transactions are whole: "
+                    + String.join(", ", findings.rolledBackTopics()));
+        if (!findings.rolledBackGroups().isEmpty())
+            lines.add("  groups that go back to their last restored transaction: "
+                    + String.join(", ", findings.rolledBackGroups()));
+        findings.delayedRecords()
+                .forEach((topic, count) -> lines.add("  delayed records that wait for %s: %d".formatted(topic, count)));
+        for (var warning : findings.warnings()) lines.add("  WARNING: " + warning);
     }
 
     private static String time(long wallMs) {

@@ -98,6 +98,16 @@ public final class CoordinatorRuntime<M extends StateMachine<C, R, A>, C, R, A> 
         return coordinatorsById(shard).values();
     }
 
+    /// The state machines of this shard that have replayed their logs, by partition of the internal topic.
+    public Map<Integer, M> loadedOn(Shard shard) {
+        var loaded = new TreeMap<Integer, M>();
+        coordinatorsById(shard).forEach((id, coordinator) -> {
+            var stateMachine = coordinator.stateMachine();
+            if (stateMachine != null && coordinator.isLoaded()) loaded.put(id.index(), stateMachine);
+        });
+        return loaded;
+    }
+
     private Map<PartitionId, CoordinatorShard<M, C, R, A>> coordinatorsById(Shard shard) {
         return coordinatorsByLoop.get(shard.loop().index());
     }

@@ -161,6 +161,10 @@ public final class CoordinatorShard<M extends StateMachine<C, R, A>, C, R, A> {
         return isClosed ? null : stateMachine;
     }
 
+    boolean isLoaded() {
+        return isLoaded;
+    }
+
     public Promise<A> submit(LongFunction<C> command) {
         return host.submit(command);
     }

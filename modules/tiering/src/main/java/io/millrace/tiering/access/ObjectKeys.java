@@ -25,6 +25,9 @@ public final class ObjectKeys {
     public static final String GENERATIONS = "generations/";
     public static final String CHECKS = "checks/";
     public static final String BACKUPS = "backups/";
+
+    /// The delayed records that backups name.
+    public static final String DELAYED = "delayed/";
     public static final String TOPICS = "topics/";
     public static final String HOLDS = "holds/";
     public static final String NOTES = "notes/";

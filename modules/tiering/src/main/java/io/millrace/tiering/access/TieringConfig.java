@@ -24,6 +24,11 @@ public record TieringConfig(
         return maxLoss.multipliedBy(7).dividedBy(10);
     }
 
+    /// For how long backups remember what has been uploaded, since a copy of the store may lack the latest objects.
+    public Duration lookback() {
+        return maxLoss.multipliedBy(2);
+    }
+
     /// What a node may use.
     ///
     /// @param cacheBytes             disk space for downloaded records

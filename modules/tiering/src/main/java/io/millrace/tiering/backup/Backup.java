@@ -2,12 +2,17 @@ package io.millrace.tiering.backup;
 
 import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
+import io.millrace.tiering.cut.CommitSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// What a restore needs besides the objects of partitions.
@@ -18,21 +23,62 @@ import org.jspecify.annotations.Nullable;
 /// @param groups        in the order of their names; without groups that have no offsets
 /// @param topicDefaults what topics inherit on the node that took the backup, by the names of topic settings. Has
 ///                      only what is configured; null in a backup of format 1
+/// @param recent        null before [ClusterLevel#CONSISTENT_BACKUPS]
 public record Backup(
         ClusterImage image,
         long wallMs,
         long intervalMs,
         List<GroupOffsets> groups,
         SchemaRecords schemas,
-        @Nullable Map<String, String> topicDefaults) {
+        @Nullable Map<String, String> topicDefaults,
+        @Nullable RecentHistory recent) {
 
     public Backup {
         groups = List.copyOf(groups);
         if (topicDefaults != null) topicDefaults = Collections.unmodifiableMap(new TreeMap<>(topicDefaults));
     }
 
+    /// Without a [RecentHistory].
+    public Backup(
+            ClusterImage image,
+            long wallMs,
+            long intervalMs,
+            List<GroupOffsets> groups,
+            SchemaRecords schemas,
+            @Nullable Map<String, String> topicDefaults) {
+        this(image, wallMs, intervalMs, groups, schemas, topicDefaults, null);
+    }
+
+    public Backup withRecent(@Nullable RecentHistory other) {
+        return new Backup(image, wallMs, intervalMs, groups, schemas, topicDefaults, other);
+    }
+
+    public Backup withGroups(List<GroupOffsets> others) {
+        return new Backup(image, wallMs, intervalMs, others, schemas, topicDefaults, recent);
+    }
+
+    /// Replaces the offsets of some consumer groups.
+    public Backup withOffsets(Map<String, List<CommitSet.Offset>> offsets) {
+        var byName = new TreeMap<String, GroupOffsets>();
+        for (var group : groups) byName.put(group.group(), group);
+        offsets.forEach((name, ofGroup) -> byName.put(name, GroupOffsets.ofConsumerGroup(name, ofGroup)));
+        return withGroups(byName.values().stream()
+                .filter(group -> !group.offsets().isEmpty())
+                .toList());
+    }
+
     public Backup withImage(ClusterImage other) {
-        return new Backup(other, wallMs, intervalMs, groups, schemas, topicDefaults);
+        return new Backup(other, wallMs, intervalMs, groups, schemas, topicDefaults, recent);
+    }
+
+    /// The partitions that may be tiered.
+    public static List<PartitionId> partitions(ClusterImage image, Predicate<Topic> isWanted) {
+        return image.topics().stream()
+                .filter(isWanted)
+                .filter(topic -> !topic.isInternal() && !topic.name().equals(TopicNameRules.SCHEMAS))
+                .flatMap(topic -> IntStream.range(0, topic.partitions().size())
+                        .mapToObj(index -> new PartitionId(topic.id(), index)))
+                .toList();
     }
 
     /// The offsets with which groups continue after a restore.

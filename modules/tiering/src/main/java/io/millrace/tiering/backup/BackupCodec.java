@@ -29,7 +29,8 @@ import java.util.zip.InflaterInputStream;
 /// | rest | the fields of the [Backup], compressed with zlib |
 ///
 /// The checksum covers the version, so that damage is not taken for the work of a newer release.
-/// Version 1 lacks the defaults of topics, and what share groups have skipped.
+/// Version 1 lacks the defaults of topics, and what share groups have skipped. Version 2 lacks the [RecentHistory];
+/// a backup without it is written in that version, which older releases read.
 public final class BackupCodec {
 
     /// The largest backup that is written or read, before and after compression.
@@ -37,7 +38,8 @@ public final class BackupCodec {
 
     private static final int MAGIC = 0x4d52424b;
     private static final int FIRST_VERSION = 1;
-    private static final int VERSION = 2;
+    private static final int VERSION_WITHOUT_HISTORY = 2;
+    private static final int VERSION = 3;
     private static final int CRC_POSITION = 4;
     private static final int VERSION_POSITION = 8;
     private static final int HEADER_BYTES = 12;
@@ -66,7 +68,9 @@ public final class BackupCodec {
                 var compressed = new DeflaterOutputStream(out, deflater)) {
             compressed.write(fields);
         }
-        var bytes = ByteBuffer.wrap(out.toByteArray()).putInt(0, MAGIC).putInt(VERSION_POSITION, VERSION);
+        var bytes = ByteBuffer.wrap(out.toByteArray())
+                .putInt(0, MAGIC)
+                .putInt(VERSION_POSITION, backup.recent() == null ? VERSION_WITHOUT_HISTORY : VERSION);
         return bytes.putInt(CRC_POSITION, checksum(bytes)).array();
     }
 
@@ -86,6 +90,7 @@ public final class BackupCodec {
                     out.text(setting.getKey());
                     out.text(setting.getValue());
                 }));
+        if (backup.recent() != null) RecentHistoryCodec.write(backup.recent(), out);
         return out.toBytes();
     }
 
@@ -138,7 +143,8 @@ public final class BackupCodec {
                 in.longNumber(),
                 in.list(() -> group(in, version)),
                 new SchemaRecords(in.uuid(), in.longNumber(), in.list(() -> record(in))),
-                version == FIRST_VERSION ? null : in.optional(() -> settings(in)));
+                version == FIRST_VERSION ? null : in.optional(() -> settings(in)),
+                version > VERSION_WITHOUT_HISTORY ? RecentHistoryCodec.read(in) : null);
     }
 
     private static Map<String, String> settings(FieldReader in) {

@@ -1,11 +1,15 @@
 package io.millrace.tiering.backup;
 
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.TieringConfig;
+import io.millrace.tiering.delay.DelayLogCopy;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +31,9 @@ final class BackupWriter {
     /// See [StoreCheck#mayWrite] and [StoreCheck#mayDelete].
     record Permissions(BooleanSupplier mayWrite, BooleanSupplier mayDelete, Holds holds) {}
 
-    /// The parts of a backup that are collected from other nodes.
-    private record Parts(List<GroupOffsets> groups, SchemaRecords schemas) {
-
-        static final Parts NONE = new Parts(List.of(), SchemaRecords.NONE);
-    }
+    /// What comes before the first backup of a cluster.
+    private static final Backup NOTHING =
+            new Backup(ClusterImage.EMPTY, 0, 0, List.of(), SchemaRecords.NONE, null, RecentHistory.EMPTY);
 
     private final StoredBackups stored;
     private final ClusterClient cluster;
@@ -41,9 +43,12 @@ final class BackupWriter {
     private final TieringConfig config;
     private final int nodeId;
 
-    /// The last backup that this node has written, and its parts.
+    /// The last backup that this node has written.
     private @Nullable BackupKey lastKey;
-    private Parts lastParts = Parts.NONE;
+    private @Nullable Backup last;
+
+    /// The state with which a restored cluster has begun, until its first backup.
+    private @Nullable Backup restored;
 
     private List<String> staleParts = List.of();
 
@@ -79,43 +84,59 @@ final class BackupWriter {
                 return Promise.completed(StoreResult.of(StoreClock.NONE));
             }
             return StoreResult.then(
-                    previousParts(candidates),
-                    previous -> collect(previous).flatMap(parts -> write(parts, wallMs, candidates)));
+                    previous(candidates),
+                    previous -> collect(previous, wallMs).flatMap(backup -> write(backup, candidates)));
         });
     }
 
-    private Promise<StoreResult<Parts>> previousParts(List<BackupKey> candidates) {
+    private Promise<StoreResult<Backup>> previous(List<BackupKey> candidates) {
         // a listing may lack the newest object
         boolean isLastNewest = lastKey != null
                 && (candidates.isEmpty() || candidates.getFirst().compareTo(lastKey) <= 0);
-        if (isLastNewest) return Promise.completed(StoreResult.of(lastParts));
+        if (isLastNewest && last != null) return Promise.completed(StoreResult.of(last));
         return stored.readNewest(candidates)
                 .map(result -> result.map(search -> {
                     for (var damaged : search.damaged()) LOG.warn("a backup is damaged: {}", damaged);
                     var backup = search.backup();
-                    if (backup == null) return lastParts;
-                    boolean isOwn =
-                            backup.image().clusterId().equals(cluster.image().clusterId());
-                    return new Parts(isOwn ? backup.groups() : backup.restoredGroups(), backup.schemas());
+                    if (backup != null
+                            && backup.image().clusterId().equals(cluster.image().clusterId())) return backup;
+                    if (last != null) return last;
+                    if (restored != null) return restored;
+                    if (backup != null)
+                        return backup.withGroups(backup.restoredGroups()).withRecent(null);
+                    return cluster.image().remoteLogs().clock().backupWallMs() == 0
+                            ? NOTHING
+                            : NOTHING.withRecent(null);
                 }));
     }
 
-    private Promise<Parts> collect(Parts previous) {
+    /// The image is taken after groups and schemas, so that it has the topics of all offsets, and the latest uploads.
+    private Promise<Backup> collect(Backup previous, long wallMs) {
+        var stale = new ArrayList<String>();
         var schemas = schemaLog.read(previous.schemas());
-        return GroupCollection.collect(cluster, previous.groups())
+        var collected = GroupCollection.collect(cluster, previous.groups())
                 .flatMap(groups -> schemas.map(read -> {
-                    var stale = new ArrayList<String>();
                     if (groups.stale() > 0)
                         stale.add("%d groups, whose coordinators do not respond".formatted(groups.stale()));
                     if (read instanceof StoreResult.Failed<SchemaRecords>(var failure))
                         stale.add("the topic _schemas (%s)".formatted(failure.message()));
-                    reportStale(stale);
-                    return new Parts(
+                    var records = read instanceof StoreResult.Success<SchemaRecords>(var current)
+                            ? current
+                            : previous.schemas();
+                    return new Backup(
+                            cluster.image(),
+                            wallMs,
+                            config.tick().toMillis(),
                             groups.groups(),
-                            read instanceof StoreResult.Success<SchemaRecords>(var records)
-                                    ? records
-                                    : previous.schemas());
+                            records,
+                            cluster.topicDefaults());
                 }));
+        var completed = collected.flatMap(backup -> backup.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS)
+                ? new HistoryCollection(cluster, config, previous, backup, stale)
+                        .run(nodeId, stored.delayLogs(), schemaLog.reads())
+                : Promise.completed(backup));
+        completed.thenAccept(_ -> reportStale(stale));
+        return completed;
     }
 
     private void reportStale(List<String> parts) {
@@ -131,19 +152,19 @@ final class BackupWriter {
         return staleParts;
     }
 
-    /// The image is taken last, so that it has the topics of all offsets, and the latest uploads.
-    private Promise<StoreResult<StoreClock>> write(Parts parts, long wallMs, List<BackupKey> existing) {
-        var image = cluster.image();
+    private Promise<StoreResult<StoreClock>> write(Backup backup, List<BackupKey> existing) {
+        var image = backup.image();
+        long wallMs = backup.wallMs();
         var key = BackupKey.of(image, wallMs, nodeId);
         // under the same key, a failure would damage or delete a good backup
         if (key.equals(lastKey) || existing.contains(key)) return Promise.completed(StoreResult.of(StoreClock.NONE));
-        var backup = new Backup(
-                image, wallMs, config.tick().toMillis(), parts.groups(), parts.schemas(), cluster.topicDefaults());
+
         return stored.write(key, backup, permissions.mayWrite()).flatMap(result -> {
             boolean isWritten = result instanceof StoreResult.Success<Boolean>;
             if (isWritten) {
                 lastKey = key;
-                lastParts = parts;
+                last = backup;
+                restored = null;
             }
             // what is left of a failed backup would pile up while backups fail
             var obsolete = isWritten
@@ -162,9 +183,20 @@ final class BackupWriter {
                         : List.of());
     }
 
+    /// This cluster begins with the backup of a plan, in which all transactions have ended.
+    void onRestored(Backup planned) {
+        restored = planned.withGroups(planned.restoredGroups()).withRecent(RecentHistory.EMPTY);
+    }
+
+    /// The delayed records that the last backup of this node names.
+    Collection<DelayLogCopy> delayLogs() {
+        var recent = last == null ? null : last.recent();
+        return recent == null ? List.of() : recent.delayLogs().values();
+    }
+
     /// Frees memory, because another node takes the backups now.
     void forget() {
         lastKey = null;
-        lastParts = Parts.NONE;
+        last = null;
     }
 }

@@ -12,6 +12,8 @@ import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.delay.DelayLogStore;
+import io.millrace.tiering.delay.DelayLogSweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,7 @@ public final class Backups {
     private final BackupAdoption adoption;
     private final BackupSchedule schedule;
     private final BackupDuty duty;
+    private final DelayLogSweep delayLogSweep;
     private final NewerBackups newer;
     private boolean isComparing;
     private int failedComparisons;
@@ -71,6 +74,7 @@ public final class Backups {
         this.schedule =
                 new BackupSchedule(access::nowNs, access::after, access.config().tick(), this::run);
         this.newer = new NewerBackups(access, stored);
+        this.delayLogSweep = new DelayLogSweep(access);
         this.duty = new BackupDuty(context.nodeId());
         this.backupWallMs = context.clock().wallMs();
         context.metrics()
@@ -87,8 +91,10 @@ public final class Backups {
         var logs = access.image().remoteLogs();
         if (logs.clock().backupWallMs() != 0) backupWallMs = logs.clock().backupWallMs();
         duty.onClock(before.remoteLogs().clock(), logs.clock());
-        if (!isResponsible()) writer.forget();
-        else if (!duty.isOnDuty(before)) tick();
+        if (!isResponsible()) {
+            writer.forget();
+            delayLogSweep.forget();
+        } else if (!duty.isOnDuty(before)) tick();
         else if (!access.config().isReadOnly()
                 && !logs.changedSince(before.remoteLogs()).isEmpty()) schedule.onUpload();
     }
@@ -205,6 +211,7 @@ public final class Backups {
                 case StoreResult.Success<StoreClock>(var clock) -> {
                     if (isFailing) LOG.info("{} works again", work);
                     duty.onOwnBackup(clock);
+                    if (clock.backupWallMs() != 0) delayLogSweep.onBackup(writer.delayLogs());
                     advance(clock);
                 }
                 case StoreResult.Failed<StoreClock>(var failure) -> {
@@ -234,11 +241,15 @@ public final class Backups {
     ///
     /// @param backup that of the plan
     public Promise<StoreResult<Boolean>> restoreState(Backup backup) {
+        if (!access.config().isReadOnly()) writer.onRestored(backup);
         List<Supplier<Promise<StoreResult<Boolean>>>> steps = List.of(
                 () -> naming("the schemas", schemaLog.write(backup.schemas())),
                 () -> naming(
                         "the offsets of groups",
-                        restoreGroups(backup.restoredGroups()).map(GroupRestore::outcomeOf)));
+                        restoreGroups(backup.restoredGroups()).map(GroupRestore::outcomeOf)),
+                () -> naming(
+                        "the delayed records",
+                        DelayedRestore.write(cluster, new DelayLogStore(access.store(), access.loop()), backup)));
         return Steps.forEach(steps, Supplier::get);
     }
 

@@ -5,8 +5,10 @@ import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.tiering.cut.CommitSet;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -61,6 +63,19 @@ final class GroupCollection {
     static Promise<Result> collect(ClusterClient cluster, List<GroupOffsets> previous) {
         var collection = new GroupCollection(cluster, previous);
         return collection.listGroups().flatMap(_ -> collection.fetchOffsets()).map(_ -> collection.result());
+    }
+
+    /// The offsets of some consumer groups, as far as their coordinators respond.
+    static Promise<Map<String, List<CommitSet.Offset>>> fetch(ClusterClient cluster, Collection<String> names) {
+        var collection = new GroupCollection(
+                cluster,
+                names.stream()
+                        .map(name -> new GroupOffsets(name, false, List.of()))
+                        .toList());
+        return collection.fetchOffsets().map(_ -> {
+            collection.groups.keySet().retainAll(collection.answered);
+            return GroupOffsets.committed(collection.groups.values());
+        });
     }
 
     private Result result() {

@@ -1,7 +1,11 @@
 package io.millrace.tiering.backup;
 
 import io.millrace.model.PartitionId;
+import io.millrace.tiering.cut.CommitSet;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Where a group continues: the committed offsets of a consumer group, or the start offsets of a share group.
 public record GroupOffsets(String group, boolean isShareGroup, List<Entry> offsets) {
@@ -19,5 +23,27 @@ public record GroupOffsets(String group, boolean isShareGroup, List<Entry> offse
 
     public GroupOffsets {
         offsets = List.copyOf(offsets);
+    }
+
+    static GroupOffsets ofConsumerGroup(String group, List<CommitSet.Offset> offsets) {
+        return new GroupOffsets(
+                group,
+                false,
+                offsets.stream()
+                        .map(offset -> new Entry(offset.partition(), offset.offset(), offset.metadata()))
+                        .toList());
+    }
+
+    /// The offsets of the consumer groups among `groups`, by name.
+    static Map<String, List<CommitSet.Offset>> committed(Collection<GroupOffsets> groups) {
+        var byName = new TreeMap<String, List<CommitSet.Offset>>();
+        for (var group : groups)
+            if (!group.isShareGroup)
+                byName.put(
+                        group.group,
+                        group.offsets.stream()
+                                .map(entry -> new CommitSet.Offset(entry.partition(), entry.offset(), entry.metadata()))
+                                .toList());
+        return byName;
     }
 }

@@ -1,37 +1,27 @@
 package io.millrace.tiering.backup;
 
+import static io.millrace.tiering.backup.LeaderReads.unavailable;
+
 import io.millrace.client.read.CommittedRecords;
-import io.millrace.disk.FileSlice;
-import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
-import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
-import io.millrace.wire.ZeroCopyRecords;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /// Reads and writes the topic `_schemas`, wherever its leader is. Belongs to one event loop.
@@ -40,25 +30,21 @@ final class SchemaLog {
     /// More than a registry accepts. A larger topic is not read.
     private static final long MAX_BYTES = 512 << 20;
 
-    private static final int FETCH_BYTES = 1 << 20;
-
     /// A batch ends before the record with which it would be larger.
     private static final int BATCH_BYTES = 256 << 10;
 
-    /// With the ids of topics.
-    private static final int FETCH_VERSION = 13;
-
     private static final int LIST_OFFSETS_VERSION = 6;
 
-    /// The leader may have to read from its disk first.
-    private static final int FETCH_WAIT_MS = 500;
-
     private final ClusterClient cluster;
-    private final FileThread fileThread;
+    private final LeaderReads reads;
 
     SchemaLog(ClusterClient cluster, FileThread fileThread) {
         this.cluster = cluster;
-        this.fileThread = fileThread;
+        this.reads = new LeaderReads(cluster, fileThread);
+    }
+
+    LeaderReads reads() {
+        return reads;
     }
 
     /// All committed records. If the topic has grown since `known`, it is read from its start, because compaction
@@ -80,7 +66,11 @@ final class SchemaLog {
         if (left.first() == left.end())
             return Promise.completed(StoreResult.of(new SchemaRecords(topic, left.end(), List.copyOf(byKey.values()))));
         if (bytes > MAX_BYTES) return unavailable("it has more than %d MiB".formatted(MAX_BYTES >> 20));
-        return StoreResult.then(fetch(topic, left.first()), fetched -> {
+        var response = reads.fetch(
+                new PartitionId(topic, 0),
+                left.first(),
+                data -> CommittedRecords.of(data, left.first(), Integer.MAX_VALUE));
+        return StoreResult.then(response, fetched -> {
             if (fetched.nextOffset() <= left.first()) return unavailable("its leader does not send all records");
             long total = bytes;
             for (var message : fetched.messages()) {
@@ -105,7 +95,12 @@ final class SchemaLog {
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(wanted));
         return StoreResult.then(
-                askLeader(topic, ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSION, request, ListOffsetsResponseData.class),
+                reads.askLeader(
+                        new PartitionId(topic, 0),
+                        ApiKeys.LIST_OFFSETS,
+                        LIST_OFFSETS_VERSION,
+                        request,
+                        ListOffsetsResponseData.class),
                 response -> {
                     var partition = response.topics().getFirst().partitions().getFirst();
                     var code = Errors.forCode(partition.errorCode());
@@ -113,51 +108,6 @@ final class SchemaLog {
                             ? Promise.completed(StoreResult.of(partition.offset()))
                             : unavailable(code.name());
                 });
-    }
-
-    private Promise<StoreResult<CommittedRecords>> fetch(Uuid topic, long offset) {
-        var wanted = new FetchTopic()
-                .setTopicId(topic)
-                .setPartitions(
-                        List.of(new FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(FETCH_BYTES)));
-        var request = new FetchRequestData()
-                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
-                .setMinBytes(1)
-                .setMaxWaitMs(FETCH_WAIT_MS)
-                .setTopics(List.of(wanted));
-        return StoreResult.then(
-                askLeader(topic, ApiKeys.FETCH, FETCH_VERSION, request, FetchResponseData.class), response -> {
-                    if (response.responses().isEmpty())
-                        return unavailable(Errors.forCode(response.errorCode()).name());
-                    var partition = response.responses().getFirst().partitions().getFirst();
-                    var code = Errors.forCode(partition.errorCode());
-                    return code == Errors.NONE ? parse(partition, offset) : unavailable(code.name());
-                });
-    }
-
-    /// The response of this node itself has a part of a file instead of bytes.
-    private Promise<StoreResult<CommittedRecords>> parse(PartitionData partition, long offset) {
-        var file = partition.records() instanceof ZeroCopyRecords(var _, FileSlice slice) ? slice : null;
-        var parsed = fileThread.<CommittedRecords>run(() -> {
-            if (file != null) partition.setRecords(MemoryRecords.readableRecords(file.readFully()));
-            try {
-                return StoreResult.of(CommittedRecords.of(partition, offset, Integer.MAX_VALUE));
-            } catch (KafkaException e) {
-                return StoreResult.failed(StoreFailure.Kind.INVALID, String.valueOf(e.getMessage()));
-            }
-        });
-        if (file != null) parsed.thenAccept(_ -> file.release());
-        return parsed;
-    }
-
-    private <R extends ApiMessage> Promise<StoreResult<R>> askLeader(
-            Uuid topic, ApiKeys api, int version, ApiMessage request, Class<R> type) {
-        var state = cluster.image().partition(new PartitionId(topic, 0)).filter(PartitionState::hasLeader);
-        if (state.isEmpty()) return unavailable("it has no leader");
-        return cluster.send(state.get().leader(), api, version, request, type)
-                .flatMap(response -> response.isPresent()
-                        ? Promise.completed(StoreResult.of(response.get()))
-                        : unavailable("its leader does not respond"));
     }
 
     /// Appends what the topic lacks of `wanted`, so it can be repeated after any failure. Does nothing if the
@@ -181,9 +131,5 @@ final class SchemaLog {
         var rest = records.subList(count, records.size());
         return cluster.append(partition, batch.build())
                 .flatMap(code -> code == Errors.NONE ? append(partition, rest) : unavailable(code.name()));
-    }
-
-    private static <T> Promise<StoreResult<T>> unavailable(String reason) {
-        return Promise.completed(StoreResult.failed(StoreFailure.Kind.UNAVAILABLE, reason));
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.BackupCodec.Decoded;
+import io.millrace.tiering.delay.DelayLogStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,6 +76,10 @@ public final class StoredBackups {
     }
 
     /// With only the [Contents#candidates].
+    DelayLogStore delayLogs() {
+        return new DelayLogStore(store, loop);
+    }
+
     public Promise<StoreResult<Contents>> contents() {
         return StoreResult.then(
                 owner(), owner -> candidates(owner).map(result -> result.map(keys -> new Contents(owner, keys))));

@@ -67,7 +67,7 @@ public final class StoreCompaction {
         this.config = partition.tiers().logConfig();
         this.change = new ManifestChange(context, leadership);
         this.nowMs = access.time().nowMs();
-        this.backlog = new Backlog(rules(partition), summary.compaction().end(), activeSegmentOffset(partition), nowMs);
+        this.backlog = new Backlog(rules(partition), summary.compaction().end(), limitOffset(partition), nowMs);
     }
 
     /// Whether it is worth reading the manifest to find out.
@@ -78,7 +78,7 @@ public final class StoreCompaction {
         long nowMs = access.time().nowMs();
         boolean isOverdue =
                 progress.dirtySinceMs() != ManifestSummary.NEVER && nowMs - progress.dirtySinceMs() > config.maxLagMs();
-        boolean isDirty = activeSegmentOffset(partition) > progress.end()
+        boolean isDirty = limitOffset(partition) > progress.end()
                 && (isOverdue || Backlog.isDirtyEnough(config, progress.dirtyBytes(), summary.bytes()));
         return (isDirty || progress.purgeMs() <= nowMs) && serverValues(access).get(ServerSettings.CLEANER);
     }
@@ -93,13 +93,9 @@ public final class StoreCompaction {
         return tiers.logConfig().compaction().isEnabled() && tiers.isCopying();
     }
 
-    private static long activeSegmentOffset(Partition partition) {
-        return partition
-                .tiers()
-                .local()
-                .segmentAt(partition.logEndOffset())
-                .offsets()
-                .first();
+    private static long limitOffset(Partition partition) {
+        var active = partition.tiers().local().segmentAt(partition.logEndOffset());
+        return Math.min(active.offsets().first(), partition.tiers().compactionLimit());
     }
 
     private static ConfigValues serverValues(StoreAccess access) {

@@ -32,6 +32,15 @@ public record ChunkContent(ByteBuffer records, List<AbortedTransaction> aborted)
                 new ChunkContent(bytes.slice(bytes.position(), chunk.recordBytes()), List.copyOf(aborted)));
     }
 
+    /// The bytes of the chunk in an object.
+    public byte[] toBytes() {
+        var trailer = encode(aborted);
+        return ByteBuffer.allocate(records.remaining() + trailer.length)
+                .put(records.duplicate())
+                .put(trailer)
+                .array();
+    }
+
     static byte[] encode(List<AbortedTransaction> aborted) {
         var bytes = ByteBuffer.allocate(aborted.size() * Chunk.ABORTED_BYTES);
         for (var entry : aborted)

@@ -10,6 +10,7 @@ import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.format.ChunkContent;
+import io.millrace.tiering.format.ChunkLocation;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.format.ManifestCodec;
 import io.millrace.tiering.format.Page;
@@ -85,6 +86,16 @@ public record StoredObjects(ObjectStore store, Executor loop, PartitionId partit
                 read(ref, ObjectKeys.Kind.PAGE)
                         .map(result -> result.flatMap(bytes -> ManifestCodec.decodePage(bytes, ref)));
         };
+    }
+
+    /// Downloads and verifies a chunk.
+    public Promise<StoreResult<ChunkContent>> chunk(ChunkLocation location) {
+        return store.get(
+                        key(location.object(), ObjectKeys.Kind.LOG),
+                        location.positionBytes(),
+                        location.chunk().sizeBytes(),
+                        loop)
+                .map(result -> result.flatMap(bytes -> ChunkContent.verify(bytes, location.chunk())));
     }
 
     private Promise<StoreResult<ByteBuffer>> read(ObjectRef ref, ObjectKeys.Kind kind) {

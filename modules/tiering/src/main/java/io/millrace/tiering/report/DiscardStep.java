@@ -13,6 +13,7 @@ import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.backup.BackupKey;
+import io.millrace.tiering.delay.DelayLogStore;
 import io.millrace.tiering.read.Leftovers;
 import io.millrace.tiering.write.Deletions;
 import java.util.ArrayList;
@@ -79,7 +80,9 @@ final class DiscardStep {
         var newer = store.backups().newer();
         var backups = StoreResult.then(query.isDryRun() ? newer.find() : newer.findAbandoned(), this::discardBackups);
         var notes = StoreResult.then(
-                backups, _ -> Steps.forEach(List.of(ObjectKeys.NOTES, ObjectKeys.HOLDS), this::discardOfOtherClusters));
+                backups,
+                _ -> Steps.forEach(
+                        List.of(ObjectKeys.NOTES, ObjectKeys.HOLDS, ObjectKeys.DELAYED), this::discardOfOtherClusters));
         var objects = StoreResult.then(
                 notes,
                 _ -> Steps.forEachPage(
@@ -115,7 +118,8 @@ final class DiscardStep {
         return Steps.forEachPage(
                 after -> access.store().list(prefix, after, access.loop()),
                 page -> discard(page.entries().stream()
-                        .filter(entry -> !entry.key().startsWith(own) && ObjectKeys.isNoteOrHold(entry.key()))
+                        .filter(entry -> !entry.key().startsWith(own)
+                                && (ObjectKeys.isNoteOrHold(entry.key()) || DelayLogStore.isPart(entry.key())))
                         .toList()));
     }
 

@@ -3,27 +3,39 @@ package io.millrace.tiering.restore;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.Topic;
-import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.store.ObjectStore;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.Backup;
+import io.millrace.tiering.delay.DelayLogStore;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /// What a restore makes of a backup, given what the store really has.
 ///
 /// @param backup with the remote logs of `logs`, and leader epochs that no object exceeds
 /// @param logs   of all partitions that may be tiered
-public record RestorePlan(Backup backup, Map<PartitionId, RestoredLog> logs) {
+public record RestorePlan(Backup backup, Map<PartitionId, RestoredLog> logs, Findings findings) {
+
+    /// What the operator must know, besides the warnings of each log.
+    ///
+    /// @param rolledBackTopics those that give up records which the store has, so that transactions are whole
+    /// @param rolledBackGroups those that go back with such transactions
+    /// @param delayedRecords   how many come back, by topic
+    /// @param warnings         each without a capital letter or a full stop
+    public record Findings(
+            List<String> rolledBackTopics,
+            List<String> rolledBackGroups,
+            SortedMap<String, Long> delayedRecords,
+            List<String> warnings) {}
 
     private static final int PARTITIONS_AT_A_TIME = 16;
 
@@ -39,23 +51,18 @@ public record RestorePlan(Backup backup, Map<PartitionId, RestoredLog> logs) {
     public static Promise<StoreResult<RestorePlan>> of(
             Backup backup, Predicate<Topic> isWanted, ObjectStore store, Executor loop, boolean isReadOnly) {
         var logs = new LinkedHashMap<PartitionId, RestoredLog>();
-        return Steps.forEachConcurrently(
-                        partitions(backup.image(), isWanted),
-                        PARTITIONS_AT_A_TIME,
-                        partition -> IntactLogSearch.run(
-                                        new StoredObjects(store, loop, partition), backup.image(), !isReadOnly)
-                                .map(result -> result.map(log -> logs.put(partition, log) == null)))
-                .map(result ->
-                        result.map(_ -> new RestorePlan(backup.withImage(imageWith(backup.image(), logs)), logs)));
-    }
-
-    private static List<PartitionId> partitions(ClusterImage image, Predicate<Topic> isWanted) {
-        return image.topics().stream()
-                .filter(isWanted)
-                .filter(topic -> !topic.isInternal() && !topic.name().equals(TopicNameRules.SCHEMAS))
-                .flatMap(topic -> IntStream.range(0, topic.partitions().size())
-                        .mapToObj(index -> new PartitionId(topic.id(), index)))
-                .toList();
+        var searched = Steps.forEachConcurrently(
+                Backup.partitions(backup.image(), isWanted),
+                PARTITIONS_AT_A_TIME,
+                partition -> IntactLogSearch.run(new StoredObjects(store, loop, partition), backup.image(), !isReadOnly)
+                        .map(result -> result.map(log -> logs.put(partition, log) == null)));
+        return StoreResult.then(searched, _ -> {
+            var reconciliation = new Reconciliation(backup, logs);
+            var reconciled =
+                    isReadOnly ? reconciliation.runReadOnly() : reconciliation.run(new DelayLogStore(store, loop));
+            return reconciled.map(result -> result.map(planned -> new RestorePlan(
+                    planned.withImage(imageWith(backup.image(), logs)), logs, reconciliation.findings(planned))));
+        });
     }
 
     private static ClusterImage imageWith(ClusterImage image, Map<PartitionId, RestoredLog> logs) {
@@ -73,6 +80,7 @@ public record RestorePlan(Backup backup, Map<PartitionId, RestoredLog> logs) {
 
     /// Adds what the restored cluster needs to the store. Can be repeated, and does not disturb the owner of the store.
     public Promise<StoreResult<Boolean>> write(String clusterId) {
-        return Steps.forEachConcurrently(List.copyOf(logs.values()), PARTITIONS_AT_A_TIME, log -> log.write(clusterId));
+        return Steps.forEachConcurrently(
+                List.copyOf(logs.values()), Reconciliation.LOGS_AT_A_TIME, log -> log.write(clusterId));
     }
 }

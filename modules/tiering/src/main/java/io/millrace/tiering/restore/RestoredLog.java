@@ -24,16 +24,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What a restore makes of one partition. Changes stay in memory until [#write].
 public final class RestoredLog {
 
+    /// The log has all records that were committed by `wallMs`, on the clock of the lost cluster.
+    ///
+    /// @param isEstimate whether the time follows from the age of the last object, because no backup has noted it
+    public record Completeness(long wallMs, boolean isEstimate) {}
+
     private final StoredObjects stored;
     private final int highestEpoch;
-    private final Map<String, byte[]> newObjects = new LinkedHashMap<>();
+    private final Map<String, Supplier<Promise<StoreResult<byte[]>>>> newObjects = new LinkedHashMap<>();
     private final List<String> warnings = new ArrayList<>();
     private RemoteLog remote;
+    private @Nullable Completeness completeness;
 
     /// Null while the manifest is in the store.
     private StoredObjects.@Nullable Contents replacement;
@@ -94,10 +101,22 @@ public final class RestoredLog {
 
     /// Plans a new object. No leader has its epoch, and its nonce follows from its bytes.
     ObjectRef add(ObjectKeys.Kind kind, byte[] bytes) {
+        return add(kind, bytes, () -> Promise.completed(StoreResult.of(bytes)));
+    }
+
+    /// The same without keeping the bytes in memory.
+    ///
+    /// @param source makes the same bytes again
+    ObjectRef add(ObjectKeys.Kind kind, byte[] bytes, Supplier<Promise<StoreResult<byte[]>>> source) {
         int crc = ObjectBody.of(bytes).crc32c();
-        var id = new ObjectId(firstEpoch() - 1, ((long) crc << Integer.SIZE) | bytes.length);
-        newObjects.put(stored.key(id, kind), bytes);
+        var id = new ObjectId(restoreEpoch(), ((long) crc << Integer.SIZE) | bytes.length);
+        newObjects.put(stored.key(id, kind), source);
         return new ObjectRef(id, bytes.length, crc);
+    }
+
+    /// The leader epoch of what the restore itself writes.
+    int restoreEpoch() {
+        return firstEpoch() - 1;
     }
 
     /// The first leader epoch of the restored cluster.
@@ -107,8 +126,9 @@ public final class RestoredLog {
 
     /// Stores the new objects, and which objects the restored cluster may delete later.
     Promise<StoreResult<Boolean>> write(String clusterId) {
-        var written =
-                Steps.forEach(List.copyOf(newObjects.entrySet()), object -> put(object.getKey(), object.getValue()));
+        var written = Steps.forEach(
+                List.copyOf(newObjects.entrySet()),
+                object -> StoreResult.then(object.getValue().get(), bytes -> put(object.getKey(), bytes)));
         return StoreResult.then(
                 StoreResult.then(written, _ -> contents()),
                 contents -> Adoption.of(firstEpoch(), contents.stream().flatMap(StoredObjects.Contents::ids))
@@ -133,6 +153,15 @@ public final class RestoredLog {
     /// Whether [#write] stores this object.
     boolean isPlanned(String key) {
         return newObjects.containsKey(key);
+    }
+
+    void setCompleteness(Completeness known) {
+        completeness = known;
+    }
+
+    /// Empty if it is unknown.
+    public Optional<Completeness> completeness() {
+        return Optional.ofNullable(completeness);
     }
 
     void warn(String warning) {

@@ -84,7 +84,7 @@ class BackupTest {
 
     @Test
     void aNewerFormatOrFeatureLevelIsNotDamage() throws IOException {
-        var bytes = ByteBuffer.wrap(BackupCodec.encode(backup())).putInt(8, 3);
+        var bytes = ByteBuffer.wrap(BackupCodec.encode(backup())).putInt(8, 4);
         var crc = new CRC32C();
         crc.update(bytes.slice(8, bytes.limit() - 8));
         assertEquals(

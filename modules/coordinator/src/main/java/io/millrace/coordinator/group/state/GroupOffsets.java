@@ -18,10 +18,18 @@ public final class GroupOffsets {
     /// The heap of an offset in an open transaction.
     private static final int PENDING_BYTES = 320;
 
+    /// Beyond that, the producer that has not committed for longest is forgotten.
+    private static final int MAX_COMMITTERS = 1_024;
+
+    private static final long COMMITTER_BYTES = 72;
+
     private final Map<String, TopicOffsets> byTopic = LinkedHashMap.newLinkedHashMap(1);
 
     /// Offsets of open transactions, by topic and partition.
     private final Map<String, Map<Integer, PendingTxnOffsets>> pending = new TreeMap<>();
+
+    /// Null until a transaction commits offsets.
+    private @Nullable LinkedHashSet<Long> committers;
 
     private long heapBytes;
 
@@ -32,7 +40,12 @@ public final class GroupOffsets {
 
     /// The approximate memory of the offsets, including those of open transactions.
     public long heapBytes() {
-        return heapBytes;
+        return heapBytes + committers().size() * COMMITTER_BYTES;
+    }
+
+    /// The ids of the producers whose transactions have committed offsets lately.
+    public Set<Long> committers() {
+        return committers == null ? Set.of() : Collections.unmodifiableSet(committers);
     }
 
     /// The topics that have committed offsets.
@@ -87,6 +100,13 @@ public final class GroupOffsets {
         var offset = pendingOffsets.endTransaction(producerId, isCommit);
         if (offset != null) put(topic, partition, offset);
         if (pendingOffsets.isEmpty()) removePending(topic, partition);
+        if (isCommit) addCommitter(producerId);
+    }
+
+    private void addCommitter(long producerId) {
+        if (committers == null) committers = new LinkedHashSet<>();
+        committers.addLast(producerId);
+        if (committers.size() > MAX_COMMITTERS) committers.removeFirst();
     }
 
     /// Whether an open transaction may change the committed offset.

@@ -1,0 +1,102 @@
+package io.millrace.broker.txn;
+
+import io.millrace.broker.group.GroupCoordinator;
+import io.millrace.log.producer.ProducerView;
+import io.millrace.metadata.image.FieldReader;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.replica.Partition;
+import io.millrace.replica.Shard;
+import io.millrace.replica.Shards;
+import io.millrace.request.ApiHandler;
+import io.millrace.request.ConnectionState;
+import io.millrace.request.RequestContext;
+import io.millrace.tiering.cut.CutCodec;
+import io.millrace.tiering.cut.CutRequest;
+import io.millrace.tiering.cut.CutSample;
+import io.millrace.wire.CutField;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+
+/// Answers the ListTransactions requests of nodes that have a [CutField], and passes other requests on.
+public final class CutHandler implements ApiHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
+
+    private final ListTransactionsHandler ordinary;
+    private final Shards shards;
+    private final TransactionCoordinator transactions;
+    private final GroupCoordinator groups;
+
+    public CutHandler(Shards shards, TransactionCoordinator transactions, GroupCoordinator groups) {
+        this.ordinary = new ListTransactionsHandler(transactions);
+        this.shards = shards;
+        this.transactions = transactions;
+        this.groups = groups;
+    }
+
+    @Override
+    public Promise<ListTransactionsResponseData> handle(RequestContext context, ListTransactionsRequestData request) {
+        var field = CutField.find(request);
+        if (field.isEmpty() || !ConnectionState.isNode(context.connection())) return ordinary.handle(context, request);
+        var caller = context.shard();
+        Promise<byte[]> answer = switch (CutCodec.request(new FieldReader(field.get()))) {
+            case CutRequest.Hold(long id) ->
+                transactions.holdCommits(caller, id).map(CutCodec::encode);
+            case CutRequest.Sample(var settledEnds) ->
+                sampleAll(caller, settledEnds).map(CutCodec::encode);
+            case CutRequest.Release(long id) ->
+                transactions.releaseCommits(caller, id).map(CutCodec::encode);
+        };
+        return answer.map(bytes -> CutField.add(bytes, new ListTransactionsResponseData()));
+    }
+
+    private Promise<CutSample> sampleAll(Shard caller, Map<PartitionId, Long> settledEnds) {
+        return Promise.allOf(shards.all().stream()
+                        .map(shard -> shards.call(
+                                shard,
+                                caller,
+                                _ -> Promise.completed(sample(shard, settledEnds)),
+                                () -> CutSample.NONE))
+                        .toList())
+                .map(CutSample::union);
+    }
+
+    /// Runs on the loop of `shard`.
+    private CutSample sample(Shard shard, Map<PartitionId, Long> settledEnds) {
+        var partitions = new LinkedHashMap<PartitionId, CutSample.OfPartition>();
+        var delayLogs = new TreeMap<Integer, OffsetRange>();
+        for (var partition : shard.partitions()) {
+            if (partition.isOffline() || !partition.hasAllCommittedRecords()) continue;
+            partition.tiers().onSettled(settledEnds.getOrDefault(partition.id(), 0L));
+            if (partition.tiers().mayBeTiered()) partitions.put(partition.id(), sample(partition));
+            else if (partition.topic().equals(TopicNameRules.DELAYED_RECORDS))
+                delayLogs.put(
+                        partition.id().index(),
+                        new OffsetRange(
+                                Math.min(partition.logStartOffset(), partition.highWatermark()),
+                                partition.highWatermark()));
+        }
+        var coordinators = groups.loadedOn(shard);
+        var committers = new TreeMap<String, List<Long>>();
+        coordinators.values().forEach(coordinator -> coordinator.forEachTransactionalGroup(committers::put));
+        return new CutSample(partitions, delayLogs, List.copyOf(coordinators.keySet()), committers);
+    }
+
+    private static CutSample.OfPartition sample(Partition partition) {
+        var tiers = partition.tiers();
+        var position = tiers.transactions();
+        var producers = position.hasTransactions()
+                ? partition.producers().stream()
+                        .filter(producer -> producer.coordinatorEpoch() >= 0)
+                        .map(ProducerView::producerId)
+                        .toList()
+                : List.<Long>of();
+        return new CutSample.OfPartition(
+                tiers.isCopying(), tiers.plainEnd(), position, producers, tiers.lastDelivery());
+    }
+}

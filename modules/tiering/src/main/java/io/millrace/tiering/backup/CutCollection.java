@@ -1,0 +1,124 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.FieldReader;
+import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Promise;
+import io.millrace.tiering.cut.Cut;
+import io.millrace.tiering.cut.CutCodec;
+import io.millrace.tiering.cut.CutRequest;
+import io.millrace.tiering.cut.CutSample;
+import io.millrace.wire.CutField;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.apache.kafka.common.message.ListTransactionsRequestData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/// Takes one [Cut]: has all nodes hold commits back, asks them where their partitions and groups are, and lets commits
+/// go on. In a cluster that has had no transactions it only asks.
+final class CutCollection {
+
+    private final ClusterClient cluster;
+    private final ClusterImage image;
+    private final long wallMs;
+    private final long holdId;
+
+    /// The nodes that have responded so far.
+    private final Set<Integer> nodes = new TreeSet<>();
+
+    private final Set<Integer> heldCoordinators = new TreeSet<>();
+    private final Set<Long> unfinished = new TreeSet<>();
+    private boolean hasLostNode;
+
+    /// @param image of the backup
+    CutCollection(ClusterClient cluster, ClusterImage image, long wallMs, int nodeId) {
+        this.cluster = cluster;
+        this.image = image;
+        this.wallMs = wallMs;
+        this.holdId = (wallMs << Short.SIZE) ^ nodeId;
+        // an active node that leads nothing yet may become a coordinator during the cut
+        image.nodes().stream().filter(Node::isActive).forEach(node -> nodes.add(node.id()));
+        for (var topic : image.topics())
+            for (var state : topic.partitions()) if (state.hasLeader()) nodes.add(state.leader());
+    }
+
+    Promise<Cut> run(CutRequest.Sample request) {
+        return hold().flatMap(_ -> askAll(request, CutCodec::sample))
+                .map(CutSample::union)
+                .flatMap(sample -> GroupCollection.fetch(
+                                cluster, sample.committers().keySet())
+                        .flatMap(groups -> release()
+                                .map(hasLasted -> new Cut(
+                                        wallMs,
+                                        sample,
+                                        groups,
+                                        unfinished,
+                                        hasLasted
+                                                && groups.size()
+                                                        == sample.committers().size()
+                                                && isComplete(sample)))));
+    }
+
+    private Promise<Boolean> hold() {
+        if (image.topic(TopicNameRules.TRANSACTION_STATE).isEmpty()) return Promise.completed(true);
+        return askAll(new CutRequest.Hold(holdId), CutCodec::held).map(answers -> {
+            for (var held : answers) {
+                heldCoordinators.addAll(held.coordinators());
+                unfinished.addAll(held.unfinished());
+            }
+            return true;
+        });
+    }
+
+    private Promise<Boolean> release() {
+        if (image.topic(TopicNameRules.TRANSACTION_STATE).isEmpty()) return Promise.completed(true);
+        return askAll(new CutRequest.Release(holdId), FieldReader::flag).map(answers -> !answers.contains(false));
+    }
+
+    /// The first transaction of a cluster may have begun since the image was taken.
+    private boolean isComplete(CutSample sample) {
+        return !hasLostNode
+                && heldCoordinators.size() == partitionCount(cluster.image(), TopicNameRules.TRANSACTION_STATE)
+                && new TreeSet<>(sample.groupCoordinators()).size()
+                        >= partitionCount(image, TopicNameRules.CONSUMER_OFFSETS)
+                && sample.delayLogs().size() >= partitionCount(image, TopicNameRules.DELAYED_RECORDS)
+                && Backup.partitions(image, topic -> !cluster.image().wasDeleted(topic.id())).stream()
+                        .allMatch(sample.partitions()::containsKey);
+    }
+
+    static int partitionCount(ClusterImage image, String topic) {
+        return image.topic(topic).map(found -> found.partitions().size()).orElse(0);
+    }
+
+    private <T> Promise<List<T>> askAll(CutRequest request, Function<FieldReader, T> reader) {
+        var bytes = CutCodec.encode(request);
+        return Promise.allOf(List.copyOf(nodes).stream()
+                        .map(node -> ask(node, bytes))
+                        .toList())
+                .map(answers -> answers.stream()
+                        .flatMap(Optional::stream)
+                        .map(FieldReader::new)
+                        .map(reader)
+                        .toList());
+    }
+
+    private Promise<Optional<ByteBuffer>> ask(int node, byte[] request) {
+        return cluster.send(
+                        node,
+                        ApiKeys.LIST_TRANSACTIONS,
+                        0,
+                        CutField.add(request, new ListTransactionsRequestData()),
+                        ListTransactionsResponseData.class)
+                .map(response -> {
+                    var answer = response.flatMap(CutField::find);
+                    if (answer.isEmpty()) hasLostNode |= nodes.remove(node);
+                    return answer;
+                });
+    }
+}

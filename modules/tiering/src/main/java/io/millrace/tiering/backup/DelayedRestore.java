@@ -1,0 +1,92 @@
+package io.millrace.tiering.backup;
+
+import io.millrace.coordinator.delay.DelayLogCodec;
+import io.millrace.coordinator.delay.DelayLogEntry;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.DelayProducers;
+import io.millrace.model.record.LogRecord;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.delay.DelayLogStore;
+import io.millrace.tiering.delay.OwedRecords;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Puts the delayed records that a backup owes into this cluster's `__delayed_records`. Each batch has an offset in
+/// the copy as its sequence number, so the log recognizes what a second attempt stores again.
+final class DelayedRestore {
+
+    /// Records are collected up to this size, so that small batches do not cost a commit each.
+    private static final int MAX_PENDING_BYTES = 256 << 10;
+
+    private static final int APPENDS_AT_A_TIME = 16;
+
+    /// @param codec with which the records are delivered
+    private record Pending(PartitionId target, int codec, List<LogRecord> records) {}
+
+    private final ClusterClient cluster;
+    private final Backup backup;
+    private final PartitionId log;
+    private final Map<PartitionId, Pending> pending = new LinkedHashMap<>();
+    private long pendingBytes;
+
+    private DelayedRestore(ClusterClient cluster, Backup backup, PartitionId log) {
+        this.cluster = cluster;
+        this.backup = backup;
+        this.log = log;
+    }
+
+    /// @param backup that of the plan
+    static Promise<StoreResult<Boolean>> write(ClusterClient cluster, DelayLogStore store, Backup backup) {
+        var recent = backup.recent();
+        if (recent == null || recent.targets().isEmpty()) return Steps.done();
+        var topic = cluster.image().topic(TopicNameRules.DELAYED_RECORDS).orElseThrow();
+        return Steps.forEach(List.copyOf(recent.delayLogs().entrySet()), copy -> {
+            var restore = new DelayedRestore(cluster, backup, new PartitionId(topic.id(), copy.getKey()));
+            return StoreResult.then(
+                    OwedRecords.forEach(store, copy.getKey(), copy.getValue(), recent.targets(), restore::add),
+                    _ -> restore.flush());
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> add(DelayLogEntry.Stored original, List<LogRecord> records) {
+        return Steps.forEach(records, record -> {
+            long bytes = BatchBuilder.maxSizeOf(record);
+            return (pendingBytes + bytes > MAX_PENDING_BYTES ? flush() : Steps.done())
+                    .map(result -> result.map(_ -> {
+                        pendingBytes += bytes;
+                        return pending.computeIfAbsent(
+                                        original.target(),
+                                        target -> new Pending(
+                                                target, original.source().codec(), new ArrayList<>()))
+                                .records()
+                                .add(record);
+                    }));
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> flush() {
+        var batches = List.copyOf(pending.values());
+        pending.clear();
+        pendingBytes = 0;
+        return Steps.forEachConcurrently(batches, APPENDS_AT_A_TIME, this::append);
+    }
+
+    private Promise<StoreResult<Boolean>> append(Pending owed) {
+        int sequence = (int) (owed.records().getLast().offset() & Integer.MAX_VALUE);
+        var source = new DelayLogEntry.SourceBatch(
+                DelayProducers.id(backup.wallMs()), (short) 0, sequence, false, owed.codec());
+        var entry = new DelayLogEntry.Stored(
+                owed.target(), cluster.image().index(), source, owed.records().size(), List.of());
+        var batch = new BatchBuilder().add(DelayLogCodec.encode(entry, backup.wallMs()));
+        owed.records().forEach(batch::add);
+        return cluster.append(log, batch.build())
+                .flatMap(code -> code == Errors.NONE ? Steps.done() : LeaderReads.unavailable(code.name()));
+    }
+}

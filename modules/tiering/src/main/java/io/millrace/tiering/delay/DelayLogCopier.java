@@ -1,0 +1,120 @@
+package io.millrace.tiering.delay;
+
+import io.millrace.model.OffsetRange;
+import io.millrace.model.Promise;
+import io.millrace.model.record.RecordBatch;
+import io.millrace.store.StoreFailure;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+
+/// Brings the [DelayLogCopy] of one log up to a cut, a part at a time.
+public final class DelayLogCopier {
+
+    /// A part ends with the fetch that reaches this size.
+    private static final int PART_BYTES = 1 << 20;
+
+    /// A smaller part is written again with the next batches, so that a quiet log does not get a part per backup.
+    private static final int SMALL_PART_BYTES = 64 << 10;
+
+    /// The rest waits for the next backup, so that a long log does not hold this backup up.
+    private static final int MAX_NEW_PARTS = 128;
+
+    /// A partition of `__delayed_records` at a cut.
+    ///
+    /// @param fetch reads the batches from an offset on; the last may be incomplete
+    public record Source(
+            String clusterId,
+            int index,
+            OffsetRange offsets,
+            long wallMs,
+            LongFunction<Promise<StoreResult<ByteBuffer>>> fetch) {}
+
+    private final DelayLogStore store;
+    private final Source source;
+    private final List<DelayLogCopy.Part> parts;
+    private final ByteArrayOutputStream batches = new ByteArrayOutputStream();
+
+    /// The offsets of [#batches].
+    private OffsetRange buffered;
+
+    private int newParts;
+
+    /// @param deliveredMs the store has all that was delivered by then
+    public DelayLogCopier(DelayLogStore store, Source source, DelayLogCopy previous, long deliveredMs) {
+        this.store = store;
+        this.source = source;
+        this.parts = new ArrayList<>(previous.retire(source.offsets().first(), source.wallMs(), deliveredMs)
+                .parts());
+        // after an unclean election
+        parts.removeIf(part -> part.offsets().end() > source.offsets().end());
+        long first = !parts.isEmpty() && canRewrite(parts.getLast())
+                ? parts.getLast().offsets().first()
+                : copiedEnd();
+        this.buffered = new OffsetRange(first, first);
+    }
+
+    public Promise<StoreResult<Boolean>> run() {
+        return Steps.whileTrue(
+                () -> !isCurrent() && newParts < MAX_NEW_PARTS,
+                () -> StoreResult.then(source.fetch().apply(buffered.end()), this::onFetched));
+    }
+
+    /// What has been copied, also after a failure.
+    public DelayLogCopy copy() {
+        return new DelayLogCopy(List.copyOf(parts), isCurrent());
+    }
+
+    private long copiedEnd() {
+        return Math.max(
+                source.offsets().first(),
+                parts.isEmpty() ? 0 : parts.getLast().offsets().end());
+    }
+
+    private boolean isCurrent() {
+        return copiedEnd() >= source.offsets().end();
+    }
+
+    private boolean canRewrite(DelayLogCopy.Part part) {
+        return part.sizeBytes() < SMALL_PART_BYTES
+                && part.offsets().first() >= source.offsets().first();
+    }
+
+    private Promise<StoreResult<Boolean>> onFetched(ByteBuffer bytes) {
+        long end = buffered.end();
+        int length = 0;
+        while (bytes.limit() - length >= RecordBatch.HEADER_BYTES
+                && end < source.offsets().end()) {
+            var batch = new RecordBatch(bytes, length);
+            if (batch.sizeBytes() < RecordBatch.HEADER_BYTES
+                    || batch.sizeBytes() > bytes.limit() - length
+                    || batch.crc() != batch.computeCrc()) break;
+            length += batch.sizeBytes();
+            end = batch.endOffset();
+        }
+        if (end <= buffered.end())
+            return Promise.completed(StoreResult.failed(
+                    StoreFailure.Kind.UNAVAILABLE, "its leader has sent no intact batch at offset " + end));
+        var whole = new byte[length];
+        bytes.get(0, whole);
+        batches.writeBytes(whole);
+        buffered = new OffsetRange(buffered.first(), end);
+        return batches.size() >= PART_BYTES || end >= source.offsets().end() ? writePart() : Steps.done();
+    }
+
+    private Promise<StoreResult<Boolean>> writePart() {
+        var name = "%s/%s-%s-%s".formatted(source.index(), buffered.first(), buffered.end(), source.wallMs());
+        return store.write(source.clusterId(), name, buffered, batches.toByteArray())
+                .map(result -> result.map(part -> {
+                    if (!parts.isEmpty() && parts.getLast().offsets().first() == buffered.first()) parts.removeLast();
+                    batches.reset();
+                    buffered = new OffsetRange(buffered.end(), buffered.end());
+                    newParts++;
+                    return parts.add(part);
+                }));
+    }
+}

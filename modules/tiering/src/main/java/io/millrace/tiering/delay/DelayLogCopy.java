@@ -1,0 +1,50 @@
+package io.millrace.tiering.delay;
+
+import io.millrace.model.OffsetRange;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// The batches of one partition of `__delayed_records` in the store. A backup only lists them, so it stays small, and
+/// stores only what is new.
+///
+/// @param parts     in order. Where the log was deleted before it could be copied, there is a gap
+/// @param isCurrent whether it has all that was committed at the time of its backup
+public record DelayLogCopy(List<Part> parts, boolean isCurrent) {
+
+    public static final DelayLogCopy EMPTY = new DelayLogCopy(List.of(), true);
+
+    /// An object with whole batches.
+    ///
+    /// @param retiredMs since when the log has not had these offsets, on the wall clock; [#IN_USE] while it does
+    public record Part(String key, OffsetRange offsets, int sizeBytes, int crc, long retiredMs) {
+
+        static final long IN_USE = Long.MAX_VALUE;
+    }
+
+    /// Whether no entry is missing in between or at the end.
+    public boolean isWhole() {
+        return isCurrent
+                && IntStream.range(1, parts.size())
+                        .allMatch(i -> parts.get(i - 1).offsets().end()
+                                == parts.get(i).offsets().first());
+    }
+
+    /// A part outlives its offsets in the log until the deliveries of its records are uploaded.
+    ///
+    /// @param deliveredMs the store has all that was delivered by then
+    DelayLogCopy retire(long logStart, long nowMs, long deliveredMs) {
+        return new DelayLogCopy(
+                parts.stream()
+                        .map(part -> part.offsets().end() > logStart
+                                ? part
+                                : new Part(
+                                        part.key(),
+                                        part.offsets(),
+                                        part.sizeBytes(),
+                                        part.crc(),
+                                        Math.min(part.retiredMs(), nowMs)))
+                        .dropWhile(part -> part.retiredMs() < deliveredMs)
+                        .toList(),
+                isCurrent);
+    }
+}

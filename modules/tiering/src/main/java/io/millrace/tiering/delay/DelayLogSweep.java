@@ -1,0 +1,82 @@
+package io.millrace.tiering.delay;
+
+import io.millrace.model.Promise;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
+import io.millrace.tiering.access.StoreAccess;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes the parts that this cluster has written, and that its backups no longer name. Like other objects, a part
+/// goes only when no backup that is kept can need it.
+public final class DelayLogSweep {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DelayLogSweep.class);
+
+    /// Further parts are found by a later sweep.
+    private static final int MAX_KEYS = 200_000;
+
+    private static final int DELETIONS_AT_A_TIME = 8;
+
+    private final StoreAccess access;
+
+    /// By key, see [StoreAccess#deletionDueMs].
+    private final Map<String, Long> dueMs = new LinkedHashMap<>();
+
+    private long nextSweepNs;
+    private boolean isRunning;
+
+    public DelayLogSweep(StoreAccess access) {
+        this.access = access;
+        this.nextSweepNs = access.nowNs();
+    }
+
+    /// This node has completed a backup with these copies.
+    public void onBackup(Collection<DelayLogCopy> copies) {
+        var named = new LinkedHashSet<String>();
+        copies.forEach(copy -> copy.parts().forEach(part -> named.add(part.key())));
+        named.forEach(dueMs::remove);
+        if (copies.isEmpty() || isRunning || access.nowNs() - nextSweepNs < 0) return;
+        isRunning = true;
+        StoreResult.then(deleteDue(), _ -> findUnnamed(named)).thenAccept(result -> {
+            isRunning = false;
+            nextSweepNs = access.nowNs() + access.config().deleteDelay().toNanos() / 2;
+            if (result instanceof StoreResult.Failed<Boolean>(var failure))
+                LOG.warn("old delayed records cannot be deleted from the object store now: {}", failure.message());
+        });
+    }
+
+    /// Another node takes the backups now, and may name parts that this node has found.
+    public void forget() {
+        dueMs.clear();
+    }
+
+    private Promise<StoreResult<Boolean>> deleteDue() {
+        return Steps.forEachConcurrently(
+                List.copyOf(dueMs.keySet()),
+                DELETIONS_AT_A_TIME,
+                key -> access.mayDelete(dueMs.getOrDefault(key, Long.MAX_VALUE))
+                        ? access.store()
+                                .delete(key, access.loop())
+                                .map(result -> result.map(_ -> dueMs.remove(key) != null))
+                        : Steps.done());
+    }
+
+    private Promise<StoreResult<Boolean>> findUnnamed(Set<String> named) {
+        var prefix = DelayLogStore.prefix(access.image().clusterId());
+        return Steps.forEachPage(after -> access.store().list(prefix, after, access.loop()), page -> {
+            for (var entry : page.entries())
+                if (DelayLogStore.isPart(entry.key()) && !named.contains(entry.key()) && dueMs.size() < MAX_KEYS)
+                    dueMs.putIfAbsent(
+                            entry.key(),
+                            access.deletionDueMs() + access.config().history().toMillis());
+            return Steps.done();
+        });
+    }
+}
