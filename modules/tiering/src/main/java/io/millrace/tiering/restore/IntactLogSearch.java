@@ -153,7 +153,7 @@ public final class IntactLogSearch {
             log.replace(
                     List.copyOf(objects),
                     best == null ? List.of() : best.contents().manifest().epochs());
-            if (!isComplete())
+            if (!isComplete() || log.remote().endOffset() > wanted.end())
                 log.warn("the backup names the offsets %d to %d, but objects are missing in the store"
                         .formatted(wanted.first(), wanted.end() - 1));
         }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What a restore makes of one partition. Changes stay in memory until [#write].
@@ -131,8 +132,13 @@ public final class RestoredLog {
                 object -> StoreResult.then(object.getValue().get(), bytes -> put(object.getKey(), bytes)));
         return StoreResult.then(
                 StoreResult.then(written, _ -> contents()),
-                contents -> Adoption.of(firstEpoch(), contents.stream().flatMap(StoredObjects.Contents::ids))
+                contents -> Adoption.of(firstEpoch(), contents.stream().flatMap(this::adoptedIds))
                         .write(stored, clusterId));
+    }
+
+    /// The manifest and pages of the backup stay, so that it can be restored again.
+    private Stream<ObjectId> adoptedIds(StoredObjects.Contents contents) {
+        return replacement == null ? contents.objects().stream().map(RemoteObject::id) : contents.ids();
     }
 
     private Promise<StoreResult<Boolean>> put(String key, byte[] bytes) {
