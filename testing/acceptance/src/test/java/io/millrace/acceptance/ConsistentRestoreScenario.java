@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ class ConsistentRestoreScenario {
 
     private final long seed = Long.getLong("millrace.seed", System.nanoTime());
     private final List<Long> acknowledgedMs = new CopyOnWriteArrayList<>();
+    private final List<String> flushed = new ArrayList<>();
 
     @Test
     @Timeout(600)
@@ -58,7 +60,11 @@ class ConsistentRestoreScenario {
                 assertConsistent(node);
                 assertReportedTimes(node, report);
                 assertFalse(report.contains("WARNING"), report);
-                if (copy.equals(copies.getLast())) assertGoesOn(node);
+                if (copy.equals(copies.getFirst())) assertGoesOn(node);
+                if (copy.equals(copies.getLast())) {
+                    assertTrue(node.values("shipped").containsAll(flushed), "what was committed before the flush");
+                    assertRestoresReminders(node);
+                }
             }
         }
     }
@@ -78,6 +84,10 @@ class ConsistentRestoreScenario {
                 awaitOrdersFor(10_000);
                 for (var copy : copies) {
                     awaitOrdersFor(random.nextInt(200, 3_000));
+                    if (copy.equals(copies.getLast())) {
+                        flushed.addAll(first.values("shipped"));
+                        first.run("storage", "flush");
+                    }
                     copy(store, copy);
                 }
             }
@@ -162,6 +172,13 @@ class ConsistentRestoreScenario {
         assertEquals(orders, sorted(node.values("shipped")));
         assertConsistent(node);
         node.run("storage", "verify", "--deep");
+    }
+
+    private static void assertRestoresReminders(StoreNode node) throws Exception {
+        node.run("storage", "flush");
+        node.run("topic", "delete", "reminders", "--yes");
+        node.run("topic", "restore", "reminders");
+        assertConsistent(node);
     }
 
     private static Map<Integer, Long> offsets(StoreNode node, String group) throws Exception {

@@ -20,6 +20,7 @@ import io.millrace.request.coordinator.CoordinatorRuntime;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.BrokerClient.Outcome;
+import io.millrace.tiering.cut.HeldCommits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,6 +120,36 @@ class TransactionCoordinatorTest {
         submitForProducer(token -> new TxnCommand.EndTxn(token, ID, producer, true, 2, TxnCommand.NO_PRODUCER_ID));
         takeOver();
         assertEquals(TxnState.PREPARE_COMMIT, state());
+    }
+
+    @Test
+    void aCommitWaitsForACutButNotForEver() {
+        var producer = submitForProducer(
+                token -> new TxnCommand.InitProducerId(token, ID, 60_000, ProducerIdAndEpoch.NONE, 42));
+        add(producer, ORDERS);
+        assertEquals(new HeldCommits(List.of(0, 1, 2, 3), List.of()), hold(1));
+        assertEquals(HeldCommits.NONE, hold(2));
+
+        transactions.submit(
+                fixture.shard(1),
+                ID,
+                token -> new TxnCommand.EndTxn(token, ID, producer, true, 2, TxnCommand.NO_PRODUCER_ID));
+        fixture.runAll();
+        assertEquals(TxnState.ONGOING, state());
+        fixture.advanceTime(2_000);
+        assertEquals(TxnState.PREPARE_COMMIT, state());
+        var hasLasted = transactions.releaseCommits(fixture.shard(0), 1);
+        fixture.runAll();
+        assertFalse(hasLasted.value());
+
+        assertEquals(List.of(42L), hold(3).unfinished(), "no markers are written here");
+    }
+
+    private HeldCommits hold(long id) {
+        var held = transactions.holdCommits(fixture.shard(0), id);
+        fixture.runAll();
+        if (!held.isDone()) fixture.advanceTime(600);
+        return held.value();
     }
 
     @Test

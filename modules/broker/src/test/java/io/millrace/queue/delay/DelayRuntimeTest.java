@@ -173,6 +173,24 @@ class DelayRuntimeTest extends DelayNodeTest {
     }
 
     @Test
+    void aTransactionGoesOnWhileItsFirstRecordsAreBeingStored() {
+        var results = IntStream.range(0, 2)
+                .mapToObj(sequence -> new BatchBuilder()
+                        .producer(PRODUCER, (short) 0, sequence)
+                        .transactional()
+                        .add(record("a=" + sequence, "deliver-after", "5s"))
+                        .build())
+                .map(batch ->
+                        fixture.orders(0).append(batch, new AppendOptions((short) -1, 10_000, verifier), () -> {}))
+                .toList();
+        fixture.runAll();
+        results.forEach(result -> assertInstanceOf(Appended.class, result.value()));
+        endTransaction(1, true);
+        fixture.advanceTime(10_000);
+        assertEquals(List.of("a=0", "a=1"), visible());
+    }
+
+    @Test
     void onlyCommittedTransactionsAreDelivered() {
         writeInTransaction(0, "a=1");
         endTransaction(1, false);

@@ -1,5 +1,6 @@
 package io.millrace.queue.delay;
 
+import io.millrace.coordinator.delay.DelayLogPlacement;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -103,7 +104,7 @@ public final class DelayedAppends implements PartitionExtension {
 
     /// The partition of `__delayed_records` in which the records for `target` wait.
     public static int logOf(PartitionId target, int logs) {
-        return DelayedRecordWriter.indexOf(target, logs);
+        return DelayLogPlacement.indexOf(target, logs);
     }
 
     /// The size of the delayed records that wait in a partition, by the id of their topic. Empty unless it is a

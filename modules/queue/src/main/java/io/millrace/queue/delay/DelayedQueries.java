@@ -1,5 +1,6 @@
 package io.millrace.queue.delay;
 
+import io.millrace.coordinator.delay.DelayLogPlacement;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Topic;
@@ -85,7 +86,7 @@ public final class DelayedQueries {
     private static Stream<PartitionId> logsOf(Topic topic, Topic logs) {
         int count = logs.partitions().size();
         return IntStream.range(0, topic.partitions().size())
-                .map(index -> DelayedRecordWriter.indexOf(new PartitionId(topic.id(), index), count))
+                .map(index -> DelayLogPlacement.indexOf(new PartitionId(topic.id(), index), count))
                 .distinct()
                 .mapToObj(index -> new PartitionId(logs.id(), index));
     }

@@ -4,6 +4,7 @@ import io.millrace.coordinator.delay.DelayLogEntry;
 import io.millrace.coordinator.delay.DelayLogEntry.SourceBatch;
 import io.millrace.coordinator.delay.DelayLogEntry.Stored;
 import io.millrace.coordinator.delay.DelayLogEntry.TransactionEnded;
+import io.millrace.coordinator.delay.DelayLogPlacement;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Clock;
@@ -90,7 +91,7 @@ final class DelayedRecordWriter implements DelayedRecords {
             Shard caller, PartitionId target, DelayLogEntry entry, List<LogRecord> records, int codec) {
         var topic = caller.image().topic(TopicNameRules.DELAYED_RECORDS);
         if (topic.isEmpty()) return Promise.completed(Errors.LEADER_NOT_AVAILABLE);
-        int index = indexOf(target, topic.get().partitions().size());
+        int index = DelayLogPlacement.indexOf(target, topic.get().partitions().size());
         return batches.build(caller, DelayBatches.ofEntry(entry, records, clock.wallMs()), codec)
                 .flatMap(batch -> LeaderAppends.append(
                         clients.apply(caller),
@@ -98,12 +99,5 @@ final class DelayedRecordWriter implements DelayedRecords {
                         new PartitionId(topic.get().id(), index),
                         index,
                         batch));
-    }
-
-    /// The partitions of a topic are spread over those of `__delayed_records`. The result never changes.
-    static int indexOf(PartitionId target, int partitions) {
-        long topic =
-                target.topicId().getMostSignificantBits() ^ target.topicId().getLeastSignificantBits();
-        return Math.floorMod((int) (topic ^ (topic >>> 32)) + target.index(), partitions);
     }
 }

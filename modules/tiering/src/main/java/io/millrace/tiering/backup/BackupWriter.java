@@ -7,10 +7,9 @@ import io.millrace.model.Promise;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.TieringConfig;
-import io.millrace.tiering.delay.DelayLogCopy;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +48,8 @@ final class BackupWriter {
 
     /// The state with which a restored cluster has begun, until its first backup.
     private @Nullable Backup restored;
+
+    private boolean isUrgent;
 
     private List<String> staleParts = List.of();
 
@@ -133,7 +134,7 @@ final class BackupWriter {
                 }));
         var completed = collected.flatMap(backup -> backup.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS)
                 ? new HistoryCollection(cluster, config, previous, backup, stale)
-                        .run(nodeId, stored.delayLogs(), schemaLog.reads())
+                        .run(nodeId, isUrgent, stored.delayLogs(), schemaLog.reads())
                 : Promise.completed(backup));
         completed.thenAccept(_ -> reportStale(stale));
         return completed;
@@ -183,15 +184,19 @@ final class BackupWriter {
                         : List.of());
     }
 
+    /// See [CutComparison#extend].
+    void setUrgent(boolean urgent) {
+        isUrgent = urgent;
+    }
+
+    /// The last backup that this node has written.
+    Optional<Backup> last() {
+        return Optional.ofNullable(last);
+    }
+
     /// This cluster begins with the backup of a plan, in which all transactions have ended.
     void onRestored(Backup planned) {
         restored = planned.withGroups(planned.restoredGroups()).withRecent(RecentHistory.EMPTY);
-    }
-
-    /// The delayed records that the last backup of this node names.
-    Collection<DelayLogCopy> delayLogs() {
-        var recent = last == null ? null : last.recent();
-        return recent == null ? List.of() : recent.delayLogs().values();
     }
 
     /// Frees memory, because another node takes the backups now.

@@ -17,7 +17,10 @@ import io.millrace.tiering.delay.DelayLogSweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -178,6 +181,19 @@ public final class Backups {
         return taken;
     }
 
+    /// The same, but the backup keeps recent commits even if leaders or coordinators are missing.
+    Promise<StoreResult<Long>> takeUrgently() {
+        writer.setUrgent(true);
+        var taken = takeNow();
+        taken.thenAccept(_ -> writer.setUrgent(false));
+        return taken;
+    }
+
+    /// The backup that has just been taken.
+    Optional<Backup> last() {
+        return writer.last();
+    }
+
     List<String> staleParts() {
         return writer.staleParts();
     }
@@ -211,7 +227,11 @@ public final class Backups {
                 case StoreResult.Success<StoreClock>(var clock) -> {
                     if (isFailing) LOG.info("{} works again", work);
                     duty.onOwnBackup(clock);
-                    if (clock.backupWallMs() != 0) delayLogSweep.onBackup(writer.delayLogs());
+                    if (clock.backupWallMs() != 0)
+                        writer.last()
+                                .map(Backup::recent)
+                                .ifPresent(recent -> delayLogSweep.onBackup(
+                                        recent.delayLogs().values()));
                     advance(clock);
                 }
                 case StoreResult.Failed<StoreClock>(var failure) -> {
@@ -247,9 +267,7 @@ public final class Backups {
                 () -> naming(
                         "the offsets of groups",
                         restoreGroups(backup.restoredGroups()).map(GroupRestore::outcomeOf)),
-                () -> naming(
-                        "the delayed records",
-                        DelayedRestore.write(cluster, new DelayLogStore(access.store(), access.loop()), backup)));
+                () -> naming("the delayed records", restoreDelayed(backup, UnaryOperator.identity())));
         return Steps.forEach(steps, Supplier::get);
     }
 
@@ -257,6 +275,13 @@ public final class Backups {
         return work.map(result -> result instanceof StoreResult.Failed<Boolean>(var failure)
                 ? StoreResult.failed(failure.kind(), "%s (%s)".formatted(part, failure.message()))
                 : result);
+    }
+
+    /// Stores the delayed records that the backup of a plan owes. Can be repeated.
+    ///
+    /// @param newIds maps the id of a topic in the backup to its id here
+    public Promise<StoreResult<Boolean>> restoreDelayed(Backup backup, UnaryOperator<Uuid> newIds) {
+        return DelayedRestore.write(cluster, new DelayLogStore(access.store(), access.loop()), backup, newIds);
     }
 
     /// Gives groups their offsets during a restore. Can be repeated.

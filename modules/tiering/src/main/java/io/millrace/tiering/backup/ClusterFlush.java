@@ -1,6 +1,7 @@
 package io.millrace.tiering.backup;
 
 import io.millrace.config.TopicSettings;
+import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.ReservedTopics;
@@ -15,14 +16,18 @@ import io.millrace.model.storage.UploadProgress;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.cut.Rollback;
 import io.millrace.wire.StorageField;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
@@ -53,8 +58,13 @@ public final class ClusterFlush {
     private final ClusterClient cluster;
     private final Backups backups;
     private final Map<PartitionId, Pending> pending = new LinkedHashMap<>();
+    private final Set<PartitionId> wanted = new HashSet<>();
     private final List<String> notTiered = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
+
+    /// Where the transactions stood when the flush began.
+    private final Map<PartitionId, TransactionPosition> cut = new LinkedHashMap<>();
+
     private long uploadedRecords;
     private long backupWallMs;
     private boolean isDone;
@@ -74,8 +84,14 @@ public final class ClusterFlush {
     /// @param uploadTime after this time the backup is taken, with what has been uploaded
     public Promise<StorageAnswer.Flushed> run(Predicate<PartitionState> isWanted, Duration uploadTime) {
         long startNs = access.nowNs();
-        var uploaded = StoreResult.then(access.latestImage(), image -> {
+        var listed = StoreResult.then(access.latestImage(), image -> {
             image.topics().forEach(topic -> add(topic, isWanted));
+            wanted.addAll(pending.keySet());
+            return image.topic(TopicNameRules.TRANSACTION_STATE).isEmpty() || pending.isEmpty()
+                    ? Steps.done()
+                    : takeCut();
+        });
+        var uploaded = StoreResult.then(listed, _ -> {
             hopefulNs = access.nowNs();
             return Steps.whileTrue(
                     () -> !pending.isEmpty()
@@ -88,6 +104,9 @@ public final class ClusterFlush {
             switch (result) {
                 case StoreResult.Success<Long>(var wallMs) -> {
                     backupWallMs = wallMs;
+                    var rolledBack = rolledBackTopics();
+                    if (!rolledBack.isEmpty())
+                        problems.add("a restore would lack the last transactions of " + String.join(", ", rolledBack));
                     backups.staleParts()
                             .forEach(part -> problems.add("the backup has the last known state of " + part));
                 }
@@ -96,6 +115,31 @@ public final class ClusterFlush {
             isDone = true;
             return progress();
         });
+    }
+
+    /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last
+    /// backup tells whether that matters.
+    private Promise<StoreResult<Boolean>> takeCut() {
+        return backups.takeNow().map(result -> {
+            if (result instanceof StoreResult.Success<Long>)
+                backups.last()
+                        .map(Backup::recent)
+                        .ifPresent(recent -> cut.putAll(recent.cuts().positions()));
+            return StoreResult.of(true);
+        });
+    }
+
+    /// The wanted topics in which a restore from the last backup would give up commits from before the flush.
+    private List<String> rolledBackTopics() {
+        var backup = backups.last().orElse(null);
+        if (backup == null || backup.recent() == null) return List.of();
+        var names = new TreeSet<String>();
+        Rollback.of(backup.recent().cuts(), backup.image()).partitions().forEach((id, undone) -> {
+            var first = cut.isEmpty() ? undone.after() : cut.get(id);
+            if (wanted.contains(id) && first != null && first.hasMarkersSince(undone.before()))
+                backup.image().topic(id.topicId()).ifPresent(topic -> names.add(topic.name()));
+        });
+        return List.copyOf(names);
     }
 
     private void add(Topic topic, Predicate<PartitionState> isWanted) {
@@ -175,10 +219,12 @@ public final class ClusterFlush {
     }
 
     private Promise<StoreResult<Long>> backUp(long firstAttemptNs) {
-        return backups.takeNow()
+        boolean isLastAttempt = access.nowNs() - firstAttemptNs >= PATIENCE_NS;
+        return (isLastAttempt ? backups.takeUrgently() : backups.takeNow())
                 .flatMap(result -> (result instanceof StoreResult.Success<Long>
-                                        && backups.staleParts().isEmpty())
-                                || access.nowNs() - firstAttemptNs >= PATIENCE_NS
+                                        && backups.staleParts().isEmpty()
+                                        && rolledBackTopics().isEmpty())
+                                || isLastAttempt
                         ? Promise.completed(result)
                         : access.after(PATIENCE_NS / 3).flatMap(_ -> backUp(firstAttemptNs)));
     }

@@ -3,6 +3,7 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.tiering.cut.Cut;
@@ -88,7 +89,11 @@ final class CutCollection {
                 && new TreeSet<>(sample.groupCoordinators()).size()
                         >= partitionCount(image, TopicNameRules.CONSUMER_OFFSETS)
                 && sample.delayLogs().size() >= partitionCount(image, TopicNameRules.DELAYED_RECORDS)
-                && Backup.partitions(image, topic -> !cluster.image().wasDeleted(topic.id())).stream()
+                && Backup.partitions(
+                                image,
+                                topic -> !cluster.image().wasDeleted(topic.id())
+                                        && !ReservedTopics.contains(image, topic.id()))
+                        .stream()
                         .allMatch(sample.partitions()::containsKey);
     }
 

@@ -2,6 +2,8 @@ package io.millrace.tiering.backup;
 
 import io.millrace.coordinator.delay.DelayLogCodec;
 import io.millrace.coordinator.delay.DelayLogEntry;
+import io.millrace.coordinator.delay.DelayLogPlacement;
+import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -16,6 +18,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Puts the delayed records that a backup owes into this cluster's `__delayed_records`. Each batch has an offset in
@@ -32,27 +36,31 @@ final class DelayedRestore {
 
     private final ClusterClient cluster;
     private final Backup backup;
-    private final PartitionId log;
+    private final Topic logs;
+    private final UnaryOperator<Uuid> newIds;
     private final Map<PartitionId, Pending> pending = new LinkedHashMap<>();
     private long pendingBytes;
 
-    private DelayedRestore(ClusterClient cluster, Backup backup, PartitionId log) {
+    private DelayedRestore(ClusterClient cluster, Backup backup, Topic logs, UnaryOperator<Uuid> newIds) {
         this.cluster = cluster;
         this.backup = backup;
-        this.log = log;
+        this.logs = logs;
+        this.newIds = newIds;
     }
 
-    /// @param backup that of the plan
-    static Promise<StoreResult<Boolean>> write(ClusterClient cluster, DelayLogStore store, Backup backup) {
+    /// See [Backups#restoreDelayed].
+    static Promise<StoreResult<Boolean>> write(
+            ClusterClient cluster, DelayLogStore store, Backup backup, UnaryOperator<Uuid> newIds) {
         var recent = backup.recent();
         if (recent == null || recent.targets().isEmpty()) return Steps.done();
-        var topic = cluster.image().topic(TopicNameRules.DELAYED_RECORDS).orElseThrow();
-        return Steps.forEach(List.copyOf(recent.delayLogs().entrySet()), copy -> {
-            var restore = new DelayedRestore(cluster, backup, new PartitionId(topic.id(), copy.getKey()));
-            return StoreResult.then(
-                    OwedRecords.forEach(store, copy.getKey(), copy.getValue(), recent.targets(), restore::add),
-                    _ -> restore.flush());
-        });
+        var topic = cluster.image().topic(TopicNameRules.DELAYED_RECORDS);
+        if (topic.isEmpty()) return LeaderReads.unavailable("this cluster has never delayed a record");
+        var restore = new DelayedRestore(cluster, backup, topic.get(), newIds);
+        return Steps.forEach(
+                List.copyOf(recent.delayLogs().entrySet()),
+                copy -> StoreResult.then(
+                        OwedRecords.forEach(store, copy.getKey(), copy.getValue(), recent.targets(), restore::add),
+                        _ -> restore.flush()));
     }
 
     private Promise<StoreResult<Boolean>> add(DelayLogEntry.Stored original, List<LogRecord> records) {
@@ -79,11 +87,15 @@ final class DelayedRestore {
     }
 
     private Promise<StoreResult<Boolean>> append(Pending owed) {
+        var target = new PartitionId(
+                newIds.apply(owed.target().topicId()), owed.target().index());
+        var log = new PartitionId(
+                logs.id(), DelayLogPlacement.indexOf(target, logs.partitions().size()));
         int sequence = (int) (owed.records().getLast().offset() & Integer.MAX_VALUE);
         var source = new DelayLogEntry.SourceBatch(
                 DelayProducers.id(backup.wallMs()), (short) 0, sequence, false, owed.codec());
         var entry = new DelayLogEntry.Stored(
-                owed.target(), cluster.image().index(), source, owed.records().size(), List.of());
+                target, cluster.image().index(), source, owed.records().size(), List.of());
         var batch = new BatchBuilder().add(DelayLogCodec.encode(entry, backup.wallMs()));
         owed.records().forEach(batch::add);
         return cluster.append(log, batch.build())

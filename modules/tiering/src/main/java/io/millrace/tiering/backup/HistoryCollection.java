@@ -55,11 +55,12 @@ final class HistoryCollection {
         this.staleParts = staleParts;
     }
 
-    Promise<Backup> run(int nodeId, DelayLogStore store, LeaderReads reads) {
+    /// @param isUrgent see [CutComparison#extend]
+    Promise<Backup> run(int nodeId, boolean isUrgent, DelayLogStore store, LeaderReads reads) {
         return new CutCollection(cluster, backup.image(), backup.wallMs(), nodeId)
                 .run(sampleRequest())
                 .flatMap(cut -> {
-                    var cuts = CutComparison.extend(baseline(cut), cut, backup.image(), config);
+                    var cuts = CutComparison.extend(baseline(cut), cut, backup.image(), config, isUrgent);
                     var rollback = Rollback.of(cuts, backup.image());
                     var timelines = timelines(cut, rollback);
                     return copyDelayLogs(cut, deliveredMs(timelines, rollback), store, reads)
@@ -114,7 +115,9 @@ final class HistoryCollection {
             var sample = cut.sample().partitions().get(id);
             timelines.put(
                     id,
-                    sample == null ? timeline : timeline.with(cut.wallMs(), sample, rollback.stableEnd(id), config));
+                    sample == null
+                            ? before.timeline(id)
+                            : timeline.with(cut.wallMs(), sample, rollback.stableEnd(id), config));
         }
         return timelines;
     }
@@ -159,6 +162,8 @@ final class HistoryCollection {
                             });
                         })
                 .map(_ -> {
+                    if (!copies.values().stream().allMatch(DelayLogCopy::isCurrent))
+                        failures.add("not all are copied yet");
                     if (!failures.isEmpty()) staleParts.add("delayed records (%s)".formatted(failures.getFirst()));
                     return copies;
                 });

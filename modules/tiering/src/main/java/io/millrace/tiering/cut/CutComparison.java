@@ -59,12 +59,14 @@ public final class CutComparison {
         untiered.removeIf(id -> image.wasDeleted(id.topicId()));
     }
 
-    /// @param image taken before the cut, so that it names no record of a later commit
-    public static CutHistory extend(Previous previous, Cut cut, ClusterImage image, TieringConfig config) {
-        return new CutComparison(previous, cut, image).run(config).thinned(image, cut.wallMs(), config);
+    /// @param image    taken before the cut, so that it names no record of a later commit
+    /// @param isUrgent do not wait for a complete cut, since there may be no further backup
+    public static CutHistory extend(
+            Previous previous, Cut cut, ClusterImage image, TieringConfig config, boolean isUrgent) {
+        return new CutComparison(previous, cut, image).run(config, isUrgent).thinned(image, cut.wallMs(), config);
     }
 
-    private CutHistory run(TieringConfig config) {
+    private CutHistory run(TieringConfig config, boolean isUrgent) {
         var intervals = new ArrayList<CutHistory.Interval>();
         for (var interval : history.intervals()) {
             interval.sets().stream().filter(set -> !set.isSealed()).forEach(changes::add);
@@ -81,7 +83,7 @@ public final class CutComparison {
         long sinceMs = history.gaps().sinceMs() == 0 ? nowMs : history.gaps().sinceMs();
         long patienceMs =
                 Math.max(MIN_PATIENCE_MS, PATIENCE_TICKS * config.tick().toMillis());
-        boolean maySeal = cut.isComplete() || Math.abs(nowMs - sinceMs) >= patienceMs;
+        boolean maySeal = cut.isComplete() || isUrgent || Math.abs(nowMs - sinceMs) >= patienceMs;
         var sets = CommitSet.connect(changes).stream()
                 .map(connected ->
                         CommitSet.union(connected, maySeal && connected.stream().noneMatch(this::isBlocked)))

@@ -66,6 +66,8 @@ final class LogEnding {
             long first = Math.min(firstUnmarked(positions, objects), firstUnknownDelivery(objects));
             return StoreResult.then(scan.run(objects, first), _ -> {
                 warnIfCompacted();
+                if (backup.recent() != null && !isInCuts() && scan.hasTransactions())
+                    log.warn("transactions may be incomplete, because no cut of the backup has these records");
                 return new TailRewrite(log, scan).run(contents, backup.wallMs());
             });
         });
@@ -93,6 +95,10 @@ final class LogEnding {
         });
     }
 
+    private boolean isInCuts() {
+        return !timeline.points().isEmpty();
+    }
+
     private boolean isTiered() {
         return !recent.cuts().untiered().contains(id);
     }
@@ -100,7 +106,7 @@ final class LogEnding {
     /// A transaction whose marker comes after a cut was open at that cut, or began later.
     private long firstUnmarked(List<TransactionPosition> positions, List<RemoteObject> objects) {
         if (backup.recent() == null) return mayHaveTransactions(backup.image()) ? searchStart(objects) : storedEnd;
-        if (positions.isEmpty()) return storedEnd;
+        if (positions.isEmpty()) return isInCuts() ? keptEnd() : searchStart(objects);
         return positions.reversed().stream()
                 .filter(position -> position.markerEnd() <= keptEnd())
                 .findFirst()
@@ -116,7 +122,7 @@ final class LogEnding {
         return undone == null ? storedEnd : Math.min(storedEnd, undone.before().end());
     }
 
-    static boolean mayHaveTransactions(ClusterImage image) {
+    private static boolean mayHaveTransactions(ClusterImage image) {
         return image.topic(TopicNameRules.TRANSACTION_STATE).isPresent()
                 || !image.links().all().isEmpty();
     }

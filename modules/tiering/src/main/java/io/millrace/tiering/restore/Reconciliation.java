@@ -1,5 +1,6 @@
 package io.millrace.tiering.restore;
 
+import io.millrace.coordinator.delay.DelayLogPlacement;
 import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.TopicNameRules;
@@ -10,6 +11,7 @@ import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.GroupOffsets;
 import io.millrace.tiering.backup.RecentHistory;
+import io.millrace.tiering.cut.CommitSet;
 import io.millrace.tiering.cut.Rollback;
 import io.millrace.tiering.delay.DelayLogCopy;
 import io.millrace.tiering.delay.DelayLogStore;
@@ -28,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Makes logs that were uploaded at different times agree with each other, with the offsets of groups, and with the
 /// delayed records. Changes nothing in the store.
@@ -103,7 +106,7 @@ final class Reconciliation {
 
     private Promise<StoreResult<Boolean>> end(RestoredLog log, List<TransactionPosition> positions) {
         var id = log.stored().partition();
-        var ending = new LogEnding(backup, log, rollback.partitions().get(id));
+        var ending = new LogEnding(backup, log, firstUndone(id));
         return ending.run(positions)
                 .map(result -> result.map(_ -> {
                     targets.put(id, ending.target());
@@ -112,12 +115,28 @@ final class Reconciliation {
                 }));
     }
 
+    /// The restore of a topic also takes uploads after the backup. No cut says whether their commits are whole.
+    private CommitSet.@Nullable Change firstUndone(PartitionId id) {
+        var undone = rollback.partitions().get(id);
+        var points = recent.timeline(id).points();
+        if (undone != null || points.isEmpty()) return undone;
+        var newest = recent.cuts()
+                .positions()
+                .getOrDefault(id, TransactionPosition.plain(points.getLast().end()));
+        return storedEnd(id) > newest.stableEnd()
+                ? new CommitSet.Change(newest, newest, recent.cuts().delayLogEnds())
+                : null;
+    }
+
     private Promise<StoreResult<Boolean>> count(DelayLogStore store, int index, DelayLogCopy copy) {
         OwedRecords.Sink counter = (entry, records) -> {
             delayedRecords.merge(topicName(entry.target()), (long) records.size(), Long::sum);
             owedTargets.computeIfAbsent(entry.target(), targets::get);
             return Steps.done();
         };
+        if (targets.keySet().stream()
+                .noneMatch(
+                        id -> DelayLogPlacement.indexOf(id, recent.delayLogs().size()) == index)) return Steps.done();
         return OwedRecords.forEach(store, index, copy, targets, counter)
                 .map(result -> result.map(intact -> {
                     if (!copy.isWhole() || intact.size() < copy.parts().size())

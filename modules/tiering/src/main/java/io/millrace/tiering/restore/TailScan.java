@@ -29,6 +29,7 @@ final class TailScan {
     private final Map<Long, Unmarked> unmarked = new LinkedHashMap<>();
     private long end;
     private long intactEnd;
+    private boolean hasTransactions;
     private @Nullable LastDelivery delivery;
 
     /// @param cut to which the log goes back; null if it keeps all commits
@@ -62,6 +63,7 @@ final class TailScan {
             if (DelayProducers.isDelayProducer(batch.producerId()))
                 delivery = new LastDelivery(batch.producerId(), batch.lastSequence(), batch.endOffset());
             if (!batch.hasProducerId() || !(batch.isTransactional() || batch.isMarker())) continue;
+            hasTransactions = true;
             if (cut != null && batch.baseOffset() >= cut.end()) {
                 end = batch.baseOffset();
                 return;
@@ -86,6 +88,10 @@ final class TailScan {
         log.warn("transactions may be incomplete, because the offsets %d to %d are missing or corrupt"
                 .formatted(location.firstOffset(), location.chunk().endOffset() - 1));
         if (cut != null && location.chunk().endOffset() > cut.end()) end = location.firstOffset();
+    }
+
+    boolean hasTransactions() {
+        return hasTransactions;
     }
 
     /// One past the last batch that is kept.

@@ -126,7 +126,21 @@ public final class TopicRestore {
                 planned,
                 plan -> StoreResult.then(
                         copy.run(plan, target),
-                        logs -> restoreGroups(plan.backup(), id).flatMap(_ -> fill(source, logs))));
+                        logs -> restoreGroups(plan.backup(), id)
+                                .flatMap(_ -> StoreResult.then(fill(source, logs), _ -> finish(plan)))));
+    }
+
+    /// Delayed records come last, when their partitions have leaders.
+    private Promise<StoreResult<Boolean>> finish(RestorePlan plan) {
+        plan.findings().warnings().forEach(this::warn);
+        if (!plan.findings().rolledBackTopics().isEmpty())
+            warn("the topic ends before its last upload, so that transactions are whole");
+        return backups.restoreDelayed(plan.backup(), _ -> target).map(result -> {
+            if (result instanceof StoreResult.Failed<Boolean>(var failure))
+                warn("delayed records are missing (%s). To get them, delete the topic, and restore it with --at %s"
+                        .formatted(failure.message(), Instant.ofEpochMilli(backupWallMs)));
+            return StoreResult.of(true);
+        });
     }
 
     private Promise<StoreResult<Boolean>> reserve(TopicSource source) {

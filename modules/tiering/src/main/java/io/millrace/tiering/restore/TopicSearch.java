@@ -14,6 +14,7 @@ import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.backup.BackupKey;
+import io.millrace.tiering.backup.RecentHistory;
 import io.millrace.tiering.backup.StoredBackups;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayList;
@@ -70,7 +71,10 @@ final class TopicSearch {
                     var backup = search.backup();
                     if (backup == null)
                         warnings.accept("the backup %s cannot be read, and was passed over".formatted(key));
-                    else found = sourceIn(backup).orElse(null);
+                    // the cuts of a backup say nothing about the records of another history
+                    else
+                        found = sourceIn(request.isUnadopted() ? backup.withRecent(RecentHistory.EMPTY) : backup)
+                                .orElse(null);
                     return true;
                 }));
     }

@@ -68,6 +68,7 @@ final class ModelCluster implements ClusterClient {
     final List<Long> unfinished = new ArrayList<>();
     final List<RecordBatch> appended = new ArrayList<>();
     boolean holdsExpire;
+    boolean isUrgent;
     Map<PartitionId, Long> settledEnds = Map.of();
     Backup backup =
             new Backup(ClusterImage.EMPTY, 0, TICK_MS, List.of(), SchemaRecords.NONE, null, RecentHistory.EMPTY);
@@ -122,7 +123,7 @@ final class ModelCluster implements ClusterClient {
         var groups = GroupCollection.collect(this, backup.groups()).value().groups();
         var next = new Backup(image(), backup.wallMs() + TICK_MS, TICK_MS, groups, SchemaRecords.NONE, null);
         backup = new HistoryCollection(this, CONFIG, backup, next, new ArrayList<>())
-                .run(1, store.backups().delayLogs(), new LeaderReads(this, FileThread.CALLER))
+                .run(1, isUrgent, store.backups().delayLogs(), new LeaderReads(this, FileThread.CALLER))
                 .value();
     }
 
@@ -135,7 +136,7 @@ final class ModelCluster implements ClusterClient {
         var plan = valueOf(RestorePlan.of(recoded(backup), store, Runnable::run, false));
         valueOf(plan.write("restored"));
         appended.clear();
-        valueOf(DelayedRestore.write(this, store.backups().delayLogs(), recoded(plan.backup())));
+        valueOf(DelayedRestore.write(this, store.backups().delayLogs(), recoded(plan.backup()), id -> id));
         return plan;
     }
 

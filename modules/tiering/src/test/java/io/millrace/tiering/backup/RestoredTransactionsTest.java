@@ -158,6 +158,29 @@ class RestoredTransactionsTest {
     }
 
     @Test
+    void anUrgentBackupDoesNotWaitForALeader() {
+        cluster.logs.remove(right);
+        commit(1, 10, left);
+        cluster.upload(left);
+        cluster.backUp();
+        assertEquals(List.of(), left.restoredValues(cluster.restore()));
+
+        cluster.isUrgent = true;
+        cluster.backUp();
+        assertEquals(List.of(10L), left.restoredValues(cluster.restore()));
+    }
+
+    @Test
+    void uploadsAfterTheBackupCountUpToTheirFirstTransaction() {
+        cluster.backUp();
+        left.append(new BatchBuilder(), 5);
+        commit(1, 10, left, right);
+        cluster.upload(left);
+        cluster.backup = cluster.backup.withImage(cluster.image());
+        assertEquals(List.of(5L), left.restoredValues(cluster.restore()));
+    }
+
+    @Test
     void aLogIsCompleteUpToTheLastBackupBeforeItsFirstLostRecord() {
         left.append(new BatchBuilder(), 1_000_000);
         cluster.backUp();

@@ -1,0 +1,73 @@
+package io.millrace.sim.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.millrace.model.record.BatchBuilder;
+import io.millrace.model.record.LogRecord;
+import io.millrace.model.record.TransactionMarker;
+import io.millrace.tiering.access.ObjectKeys;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// What running nodes keep in the store, and what they delete, for the cuts of backups.
+class BackupCutsTest {
+
+    private final TieredCluster cluster = new TieredCluster();
+
+    @Test
+    void compactionWaitsForTheOtherPartitionsOfItsTransactions() {
+        cluster.createTopic("table", "cleanup.policy=compact", "min.cleanable.dirty.ratio=0.01");
+        cluster.createTopic("events", "remote.copy.lag.ms=60000", "local.retention.ms=-2");
+        for (int sequence = 0; sequence < 4; sequence++) {
+            for (var topic : List.of("events", "table")) {
+                cluster.write(
+                        topic,
+                        new BatchBuilder().producer(7, (short) 0, sequence).transactional(),
+                        "key");
+                cluster.append(topic, new TransactionMarker(true, 0).toBatch(7, (short) 0, 0));
+            }
+            cluster.runFor(400);
+        }
+        cluster.runFor(3_000);
+        assertEquals(8, cluster.remote("table").endOffset());
+        assertEquals(0, cluster.remote("table").firstLocalOffset());
+
+        cluster.set("events", "remote.copy.lag.ms", "0");
+        cluster.await("a compaction", () -> cluster.remote("table").firstLocalOffset() > 0);
+    }
+
+    @Test
+    void aCopyOfDelayedRecordsGoesOnlyAfterItWasReplaced() {
+        cluster.createTopic("reminders", "delivery.delay=on", "delivery.delay.ms=3600000");
+        delayUntilCopied(List.of());
+        cluster.runFor(2_000);
+        var first = parts();
+        cluster.runFor(2_000);
+        assertEquals(1, first.size());
+        assertEquals(first, parts());
+
+        delayUntilCopied(first);
+        cluster.await("the deletion", () -> parts().size() == 1 && !parts().equals(first));
+    }
+
+    /// The first attempt may fail, because it creates the log.
+    private void delayUntilCopied(List<String> before) {
+        for (int attempt = 0; attempt < 5 && parts().equals(before); attempt++) {
+            var leader = cluster.leader("reminders");
+            var batch = new BatchBuilder()
+                    .add(LogRecord.of(1, null, UTF_8.encode("later")))
+                    .build();
+            TestCluster.process(cluster.nodes.node(leader.state().leader()))
+                    .process()
+                    .loops()
+                    .getFirst()
+                    .execute(() -> leader.append(batch, (short) -1, () -> {}));
+            cluster.runFor(1_000);
+        }
+    }
+
+    private List<String> parts() {
+        return List.copyOf(cluster.bucket.keys(ObjectKeys.DELAYED));
+    }
+}
