@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -84,10 +88,7 @@ class StoreDependentsScenario {
         }
         lost.close();
         awaitOnlyInStore(mirror, new TopicPartition("cold", 0), 2);
-        var restored = start(
-                "--restore-from",
-                "file://" + away,
-                "--take-over=" + Files.readString(away.resolve("cluster")).strip());
+        var restored = restore(away);
         restored.run("produce", "same", "new");
         restored.run("produce", "cold", "new", "newer");
         int newId = register(restored, "string");
@@ -103,11 +104,66 @@ class StoreDependentsScenario {
         assertEquals(List.of("old", "lost"), mirror.values("cold"));
         mirror.run("link", "resume", "east", "--truncate", "--yes");
         Await.until("the new schema", () -> get(mirror, "/schemas/ids/" + newId).contains("string"));
-        Await.until("no lag", () -> get(mirror, "/metrics").contains("millrace_link_lag_records{link=\"east\"} 0"));
+        Await.until("no lag", () -> hasNoLag(mirror));
         awaitValues(mirror, "cold", "old", "new", "newer");
         awaitValues(mirror, "shorter", "old");
         assertEquals(List.of("lost"), mirror.values("shorter.unreplicated"));
         assertEquals(List.of("lost"), mirror.values("cold.unreplicated"));
+    }
+
+    @Test
+    void aMirrorSavesACommittedTransactionThatTheRestoreHasAborted() throws Exception {
+        var lost = start("--object-store", url);
+        var mirror = start();
+        lost.run("topic", "create", "orders");
+        lost.run("topic", "create", "held");
+        mirror.run("link", "create", "east", "--from", lost.bootstrap(), "--topics", "orders");
+        try (var open = lost.producer(Map.of("transactional.id", "open"));
+                var undone = lost.producer(Map.of("transactional.id", "undone"));
+                var kept = lost.producer(Map.of("transactional.id", "kept"))) {
+            begin(open, "held", "nothing after it is uploaded");
+            begin(undone, "orders", "undone");
+            begin(kept, "orders", "kept");
+            kept.commitTransaction();
+            awaitBackups(2);
+            undone.send(new ProducerRecord<>("held", "undone")).get();
+            undone.commitTransaction();
+            awaitValues(mirror, "orders", "undone", "kept");
+            awaitBackups(15);
+            lost.close();
+            open.close(Duration.ZERO);
+        }
+        var restored = restore(directory.resolve("bucket"));
+        assertEquals(List.of("kept"), restored.values("orders"));
+
+        mirror.run("link", "alter", "east", "--from", restored.bootstrap());
+        Await.until(
+                "the mirror has stopped",
+                () -> get(mirror, "/api/v1/links/east").contains("--truncate"));
+        mirror.run("link", "resume", "east", "--truncate", "--yes");
+
+        Await.until("no lag", () -> hasNoLag(mirror));
+        awaitValues(mirror, "orders", "kept");
+        assertEquals(List.of("undone", "kept"), mirror.values("orders.unreplicated"));
+    }
+
+    private static void begin(KafkaProducer<String, String> producer, String topic, String value) throws Exception {
+        producer.initTransactions();
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>(topic, value)).get();
+    }
+
+    /// Records are uploaded within the time of ten backups.
+    private void awaitBackups(int count) throws IOException {
+        var seen = new HashSet<>(backups());
+        int wanted = seen.size() + count;
+        Await.until(count + " backups", () -> seen.addAll(backups()) && seen.size() >= wanted);
+    }
+
+    private List<Path> backups() throws IOException {
+        try (var files = Files.list(directory.resolve("bucket/backups").resolve(owner(directory.resolve("bucket"))))) {
+            return files.toList();
+        }
     }
 
     @Test
@@ -148,6 +204,18 @@ class StoreDependentsScenario {
         });
 
         assertEquals(List.of("known", "missed"), survivor.awaitReady().values("orders"));
+    }
+
+    private StoreNode restore(Path store) throws IOException {
+        return start("--restore-from", "file://" + store, "--take-over=" + owner(store));
+    }
+
+    private static String owner(Path store) throws IOException {
+        return Files.readString(store.resolve("cluster")).strip();
+    }
+
+    private static boolean hasNoLag(StoreNode mirror) throws IOException {
+        return get(mirror, "/metrics").contains("millrace_link_lag_records{link=\"east\"} 0");
     }
 
     private String createStore(String name) throws IOException {

@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -76,13 +78,7 @@ public final class PartitionRequests {
 
     private static Promise<Reply<Read>> read(
             Brokers brokers, PartitionAddress address, long offset, FetchRequestData request) {
-        addTo(request, address, offset, request.maxBytes());
-        return Replies.then(brokers.send(address.leader(), fetchCall(request, address.hasTopicId())), response -> {
-            var partition = response.responses().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .findFirst()
-                    .orElse(null);
-            if (partition == null) return failed(address, response.errorCode());
+        return Replies.then(fetch(brokers, address, offset, request), partition -> {
             if (partition.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code())
                 return Replies.answered(new Read(true, -1, List.of()));
             if (partition.errorCode() != 0) return failed(address, partition.errorCode());
@@ -91,6 +87,36 @@ public final class PartitionRequests {
                 return Replies.failed(
                         "the batch at offset %d of %s is invalid: %s".formatted(offset, address, fetched.problem()));
             return Replies.answered(new Read(false, partition.highWatermark(), fetched.batches()));
+        });
+    }
+
+    private static Promise<Reply<FetchResponseData.PartitionData>> fetch(
+            Brokers brokers, PartitionAddress address, long offset, FetchRequestData request) {
+        addTo(request, address, offset, request.maxBytes());
+        return Replies.then(
+                brokers.send(address.leader(), fetchCall(request, address.hasTopicId())),
+                response -> response.responses().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .findFirst()
+                        .map(Replies::answered)
+                        .orElseGet(() -> failed(address, response.errorCode())));
+    }
+
+    /// Where the earliest aborted transaction begins that is open at `offset`; `offset` itself if there is none.
+    public static Promise<Reply<Long>> startOfAborted(Brokers brokers, PartitionAddress address, long offset) {
+        var request = new FetchRequestData()
+                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
+                .setMaxBytes(1)
+                .setMinBytes(1)
+                .setMaxWaitMs(READ_WAIT_MS);
+        return Replies.then(fetch(brokers, address, offset, request), partition -> {
+            if (partition.errorCode() != 0) return failed(address, partition.errorCode());
+            if (FetchedBatches.of(partition).batches().isEmpty() && partition.lastStableOffset() != offset)
+                return Replies.failed("offset %d of %s cannot be read yet".formatted(offset, address));
+            return Replies.answered(Stream.ofNullable(partition.abortedTransactions())
+                    .flatMap(List::stream)
+                    .map(FetchResponseData.AbortedTransaction::firstOffset)
+                    .reduce(offset, Math::min));
         });
     }
 

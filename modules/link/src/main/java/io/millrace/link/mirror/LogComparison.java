@@ -70,9 +70,9 @@ final class LogComparison {
                 PartitionRequests.isOutOfRange(source, address, end),
                 isOutOfRange -> Replies.then(
                         endOfLastEpoch(),
-                        epochEnd -> Replies.map(
+                        epochEnd -> Replies.then(
                                 PartitionRequests.offset(source, address, PartitionRequests.EARLIEST),
-                                start -> judge(start, epochEnd, isOutOfRange, hasOtherBatch))));
+                                start -> widen(judge(start, epochEnd, isOutOfRange, hasOtherBatch), start))));
     }
 
     /// The epoch of a filler says nothing about the source.
@@ -83,6 +83,21 @@ final class LogComparison {
         return isOfSource
                 ? PartitionRequests.endOfEpoch(source, address, lastEpoch)
                 : Replies.answered(EpochEnd.UNKNOWN);
+    }
+
+    /// A restored source may lack more than its epochs show. It may have aborted transactions that are committed
+    /// here, and the logs may part among the records that it has deleted since.
+    ///
+    /// @param start the log start of the source
+    private Promise<Reply<Verdict>> widen(Verdict verdict, long start) {
+        if (!mayBeRestored() || !(verdict instanceof Verdict.Diverged(long offset, var reason)))
+            return Replies.answered(verdict);
+        long ownStart = Math.min(offset, mirror.partition().logStartOffset());
+        return Replies.map(
+                offset <= start
+                        ? Replies.answered(ownStart)
+                        : PartitionRequests.startOfAborted(source, address, offset),
+                first -> new Verdict.Diverged(Math.max(first, ownStart), reason));
     }
 
     /// A restore skips epochs from those of its backup, which may be some less than the mirror has.
@@ -100,9 +115,6 @@ final class LogComparison {
                     .endOffsetFor(epochEnd.epoch(), end)
                     .endOffset();
             long common = Math.min(epochEnd.endOffset(), ownEnd);
-            // the logs may part among the records that the source has deleted since
-            if (common <= start && mayBeRestored())
-                common = Math.min(common, mirror.partition().logStartOffset());
             return new Verdict.Diverged(
                     common,
                     "the source has lost offsets %d to %d, which were copied".formatted(Math.max(common, 0), end - 1));

@@ -68,7 +68,7 @@ class UnusableStoreTest {
         cluster.fail(TieredCluster.requestsOf(StoreRequest.Method.PUT, ".log"), StoreFault.DENIED);
         cluster.write("orders", 1);
         cluster.await("the leader reports it", () -> !isUsable(2));
-        cluster.fail(TieredCluster.requestsOf(StoreRequest.Method.PUT, ""), StoreFault.DENIED);
+        cluster.fail(TieredCluster.requestsOf(StoreRequest.Method.PUT, ""), StoreFault.THROTTLED);
         cluster.await("an idle node reports it", () -> !isUsable(3));
 
         cluster.heal();
