@@ -17,8 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -209,9 +213,7 @@ class BackupCommandsScenario {
             producer.abortTransaction();
         }
         flush(node);
-        var obstacle = Files.createDirectories(folder.resolve("notes").resolve(owner()))
-                .resolve("topics");
-        Files.createFile(obstacle);
+        var obstacle = blockNotes();
 
         assertHas("Repeat the restore", cli(node, 1, "topic restore orders --as copy --at -0s"));
         node.restart();
@@ -227,6 +229,69 @@ class BackupCommandsScenario {
 
         assertEquals(List.of("a", "b"), node.values("copy"));
         cli(node, 0, "storage status");
+    }
+
+    @Test
+    void theSourceOfAnUnfinishedRestoreIsNotDeleted() throws Exception {
+        settings.clear();
+        settings.putAll(Map.of("object.store.max.loss.ms", "2000", "object.store.delete.delay.ms", "500"));
+        var node = startCluster(1);
+        flush(node);
+        var obstacle = blockNotes();
+        assertHas("Repeat the restore", cli(node, 1, "topic restore orders --as copy --at -0s"));
+        Files.delete(obstacle);
+        cli(node, 0, "topic delete orders --yes");
+        var seen = new HashSet<String>();
+        Await.until("many later backups", () -> {
+            seen.add(cli(node, 0, "storage backups --json"));
+            return seen.size() > 25;
+        });
+        assertHas("is being restored", cli(node, 1, "storage discard --yes"));
+
+        cli(node, 0, "topic restore orders --as copy");
+
+        assertEquals(List.of("a", "b"), node.values("copy"));
+    }
+
+    /// Lets the restore of a topic fail after it has copied the objects, until the returned file is deleted.
+    private Path blockNotes() throws IOException {
+        return Files.createFile(Files.createDirectories(folder.resolve("notes").resolve(owner()))
+                .resolve("topics"));
+    }
+
+    @Test
+    void aFlushKeepsTheTransactionsBeforeItWhileOthersAreCommitted() throws Exception {
+        var node = startCluster(1);
+        var committed = new AtomicInteger();
+        var isFlushed = new AtomicBoolean();
+        int before;
+        String time;
+        try (var producer = node.producer(Map.of("transactional.id", "busy"));
+                var thread = Executors.newSingleThreadExecutor()) {
+            producer.initTransactions();
+            var work = thread.submit(() -> {
+                for (; !isFlushed.get(); committed.incrementAndGet()) {
+                    producer.beginTransaction();
+                    for (var topic : List.of("left", "right")) {
+                        var _ = producer.send(new ProducerRecord<>(topic, "" + committed));
+                    }
+                    producer.commitTransaction();
+                }
+            });
+            try {
+                Await.until("some commits", () -> committed.get() > 20);
+                before = committed.get();
+                time = flush(node);
+            } finally {
+                isFlushed.set(true);
+            }
+            work.get();
+        }
+
+        cli(node, 0, "topic restore left --as copy --at " + time);
+
+        int restored = node.values("copy").size();
+        assertTrue(restored >= before, "%d of %d transactions".formatted(restored, before));
     }
 
     @Test

@@ -137,6 +137,7 @@ class StorageCommandsScenario {
     @Tag("full")
     void theApiAndTheConsoleFlushAndRestore() {
         var api = HttpApi.of(node);
+        Millrace.run(node.bootstrap(), "topic", "create", "notes");
         Millrace.run(node.bootstrap(), "produce", "notes", "a", "b");
         api.expect(200, "POST", "storage/flush", "{}");
         try (var browser = Browser.open()) {

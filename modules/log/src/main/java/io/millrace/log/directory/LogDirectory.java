@@ -2,7 +2,6 @@ package io.millrace.log.directory;
 
 import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.Disk;
-import io.millrace.disk.DiskFile;
 import io.millrace.disk.DiskSpace;
 import io.millrace.disk.FileCountingDisk;
 import io.millrace.disk.FileIoExecutor;
@@ -180,14 +179,8 @@ public final class LogDirectory implements AutoCloseable {
         return dir;
     }
 
-    /// A file without a name. Blocks.
-    ///
-    /// @param name what the file is called for a moment; no other thread may use it meanwhile
-    public DiskFile createScratchFile(String name) throws IOException {
-        return disk.openUnnamed(dir.resolve(name));
-    }
-
-    Disk disk() {
+    /// The file access to [#dir].
+    public Disk disk() {
         return disk;
     }
 

@@ -168,7 +168,6 @@ public final class Restore implements AutoCloseable {
         var begun = prepared;
         if (begun == null) return;
         try {
-            if (!isReadOnly) begun.source().write(begun.plan(), identity.clusterId());
             files.begin(begun.plan().backup(), begun.report());
             if (!isReadOnly) files.markPlanned();
             files.createLog(
@@ -203,6 +202,8 @@ public final class Restore implements AutoCloseable {
     public void takeOver(String clusterId) throws StartupException, InterruptedException {
         if (prepared != null && !isReadOnly) {
             if (silent != null) prepared.source().requireUnchanged(silent);
+            // not earlier: the old cluster would find the new objects of a failed restore, and stop deleting
+            prepared.source().write(prepared.plan(), clusterId);
             prepared.source().takeOver(clusterId);
         }
         close();

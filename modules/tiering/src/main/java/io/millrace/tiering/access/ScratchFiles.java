@@ -38,7 +38,7 @@ public final class ScratchFiles {
     /// The same for a partition that this node need not have.
     public Creation next(LogDirectory directory) {
         var name = nextName();
-        return () -> directory.createScratchFile(name);
+        return () -> directory.disk().openUnnamed(directory.dir().resolve(name));
     }
 
     private String nextName() {

@@ -74,12 +74,14 @@ public final class StoreAccess {
                 + Math.max(1, config.deleteDelay().toMillis());
     }
 
-    /// Whether that time has come, the store is still this cluster's, nothing is held, and no topic is restored.
+    /// Whether that time has come, nothing is held, and this node [may delete][#mayDelete()].
     public boolean mayDelete(long dueMs) {
-        return image().remoteLogs().clock().backupMs() >= dueMs
-                && check.mayDelete()
-                && holds.allowsDeletion()
-                && ReservedTopics.findAny(image()).isEmpty();
+        return image().remoteLogs().clock().backupMs() >= dueMs && holds.allowsDeletion() && mayDelete();
+    }
+
+    /// Whether the store is still this cluster's, and no restore of a topic needs old objects and backups.
+    public boolean mayDelete() {
+        return check.mayDelete() && ReservedTopics.findAny(image()).isEmpty();
     }
 
     /// Why this node uploads nothing and takes no backups now; empty if it does.

@@ -60,8 +60,7 @@ public final class Backups {
     public Backups(StoreAccess access, Shards shards) {
         var context = access.context();
         var stored = new StoredBackups(access.store(), access.loop(), access::onFileThread);
-        var permissions =
-                new BackupWriter.Permissions(access.check()::mayWrite, access.check()::mayDelete, access.holds());
+        var permissions = new BackupWriter.Permissions(access.check()::mayWrite, access::mayDelete, access.holds());
         this.access = access;
         this.cluster = new NodeClient(access, shards);
         this.schemaLog = new SchemaLog(cluster, access::onFileThread);

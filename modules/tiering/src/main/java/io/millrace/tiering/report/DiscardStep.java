@@ -1,6 +1,7 @@
 package io.millrace.tiering.report;
 
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageAnswer.Discarded;
@@ -39,6 +40,12 @@ final class DiscardStep {
     }
 
     Promise<StorageAnswer> run() {
+        var reserved = ReservedTopics.findAny(access.image());
+        if (reserved.isPresent())
+            return Promise.completed(new StorageAnswer.Failed(
+                    Errors.POLICY_VIOLATION,
+                    "the topic %s is being restored. Complete that, or delete the topic"
+                            .formatted(reserved.get().name())));
         var checked = access.check().mayDelete()
                 ? Steps.done()
                 : refuse("this node cannot delete objects; see `millrace storage status`");

@@ -72,7 +72,7 @@ final class LaterManifestSearch {
                             if (last >= known.endOffset()) return true;
                             int ownEpoch =
                                     history.map(found -> found.epochOf(last)).orElse(-1);
-                            return ownEpoch < 0 || manifest.epochOf(last) < 0
+                            return (ownEpoch < 0 || manifest.epochOf(last) < 0)
                                     ? adoption.excludes(id)
                                     : ownEpoch != manifest.epochOf(last);
                         })));

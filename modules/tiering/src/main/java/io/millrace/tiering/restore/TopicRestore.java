@@ -23,6 +23,7 @@ import io.millrace.tiering.write.WriteContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
@@ -37,6 +38,8 @@ import org.slf4j.LoggerFactory;
 public final class TopicRestore {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicRestore.class);
+
+    private static final long STORE_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
     /// Further warnings are only logged.
     private static final int MAX_WARNINGS = 1_000;
@@ -65,7 +68,7 @@ public final class TopicRestore {
     /// Call this once.
     public Promise<StorageAnswer> run() {
         var found = StoreResult.then(
-                StoreResult.then(access.latestImage(), this::check),
+                StoreResult.then(awaitStore().flatMap(_ -> access.latestImage()), this::check),
                 _ -> new TopicSearch(access, request, this::warn).run());
         return StoreResult.then(found, source -> source.map(this::restore).orElseGet(this::notFound))
                 .map(result -> {
@@ -80,6 +83,14 @@ public final class TopicRestore {
                     LOG.warn("topic {} was not restored: {}", request.topic(), reason);
                     return new StorageAnswer.Failed(code, reason);
                 });
+    }
+
+    /// A node that has just started has yet to check the store.
+    private Promise<StoreResult<Boolean>> awaitStore() {
+        long startNs = access.nowNs();
+        return Steps.whileTrue(
+                () -> !access.check().mayWrite() && access.nowNs() - startNs < STORE_WAIT_NS,
+                () -> access.after(access.backoffNs(1)).map(StoreResult::of));
     }
 
     private Promise<StoreResult<Boolean>> check(ClusterImage image) {

@@ -49,6 +49,17 @@ class BackupScheduleTest {
     }
 
     @Test
+    void aFlushGetsANewBackupRightAfterTheRunningBackup() {
+        schedule.onUpload();
+        schedule.onDemand();
+        assertEquals(1, backups.size());
+
+        backups.getLast().complete(true);
+
+        assertEquals(2, backups.size());
+    }
+
+    @Test
     void aSlowBackupIsFollowedByALongPauseWhichATickEnds() {
         schedule.onUpload();
         nowNs += 10 * SECOND_NS;
