@@ -118,7 +118,7 @@ final class CompactedObject {
                 .orElseThrow();
         var times = new RemoteObject.Times(first.times().firstAppendMs(), lastAppendMs, purgeMs);
         if (sources.size() == 1 && !isChanged) return change.append(first.withTimes(times));
-        sources.forEach(change::drop);
+        sources.forEach(change::replace);
         var offsets = new OffsetRange(
                 first.offsets().first(), sources.getLast().offsets().end());
         return StoreResult.then(

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Compares the objects of a partition with what its leader knows. Changes nothing. The listing only says what to
 /// look at; it proves nothing.
@@ -142,6 +143,14 @@ final class Inventory {
 
     static ObjectId idOf(Listing.Entry entry) {
         return ObjectKeys.idOf(entry.key()).orElseThrow();
+    }
+
+    Stream<ObjectId> namedIds() {
+        return named.stream().flatMap(StoredObjects.Contents::ids);
+    }
+
+    StoredObjects stored() {
+        return stored;
     }
 
     /// Then nothing is known about the other objects.

@@ -16,6 +16,7 @@ import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.compaction.StoreCompaction;
+import io.millrace.tiering.read.Adoption;
 import io.millrace.tiering.write.Deletions;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.ManifestChange;
@@ -71,6 +72,7 @@ final class PartitionLeader {
 
     private boolean isSweeping;
     private boolean wasHeld;
+    private boolean mayHaveInherited;
     private int failures;
     private String lastFailure = "";
     private int compactionFailures;
@@ -237,7 +239,10 @@ final class PartitionLeader {
         var compaction = Objects.requireNonNull(compacted);
         compacted = null;
         var committed = compaction.commit();
-        committed.thenAccept(_ -> endCompaction(compaction));
+        committed.thenAccept(_ -> {
+            endCompaction(compaction);
+            if (mayHaveInherited) nextSweepNs = access.nowNs();
+        });
         return committed;
     }
 
@@ -258,7 +263,10 @@ final class PartitionLeader {
         isSweeping = true;
         var config = access.config();
         long scheduledNs = nextSweepNs;
-        withInventory(inventory -> OrphanSweep.run(context, leadership.id(), inventory))
+        withInventory(inventory -> {
+                    mayHaveInherited = inventory.namedIds().anyMatch(leadership.ids()::mayBeInherited);
+                    return OrphanSweep.run(context, leadership.id(), inventory);
+                })
                 .thenAccept(result -> {
                     isSweeping = false;
                     wasHeld = access.holds().has(Hold.Reason.MISSING, leadership.id());
@@ -296,8 +304,10 @@ final class PartitionLeader {
                 if (query.isDryRun()) return Promise.completed(StoreResult.of(own.plus(deleted)));
                 givenUp = inventory.missing();
                 nextSweepNs = access.nowNs();
-                return access.holds()
-                        .release(new Hold(Hold.Reason.UNKNOWN, leadership.id()), access)
+                return StoreResult.then(
+                                Adoption.extend(
+                                        inventory.stored(), access.image().clusterId(), inventory.namedIds()),
+                                _ -> access.holds().release(new Hold(Hold.Reason.UNKNOWN, leadership.id()), access))
                         .map(result -> result.map(_ -> own.plus(deleted)));
             });
         });

@@ -3,6 +3,7 @@ package io.millrace.tiering.read;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.model.Promise;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Steps;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -37,6 +38,19 @@ public final class Adoption {
 
     public Promise<StoreResult<Boolean>> write(StoredObjects stored, String clusterId) {
         return stored.note(clusterId, NAME).write(numbers);
+    }
+
+    /// Adopts further objects, so that they are deleted when they are retired.
+    public static Promise<StoreResult<Boolean>> extend(StoredObjects stored, String clusterId, Stream<ObjectId> ids) {
+        return StoreResult.then(read(stored, clusterId), before -> {
+            var numbers = LongStream.concat(
+                            LongStream.of(before.numbers),
+                            ids.filter(before::excludes).mapToLong(ObjectId::nonce))
+                    .toArray();
+            if (numbers.length == before.numbers.length) return Steps.done();
+            Arrays.sort(numbers, 1, numbers.length);
+            return new Adoption(numbers).write(stored, clusterId);
+        });
     }
 
     /// Whether an earlier cluster has written the object, and the restore has not adopted it.

@@ -20,10 +20,12 @@ import io.millrace.tiering.format.Totals;
 import io.millrace.tiering.read.Adoption;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,7 @@ public final class RestoredLog {
     private final StoredObjects stored;
     private final int highestEpoch;
     private final Map<String, Supplier<Promise<StoreResult<byte[]>>>> newObjects = new LinkedHashMap<>();
+    private final Set<ObjectId> shortened = new HashSet<>();
     private final List<String> warnings = new ArrayList<>();
     private RemoteLog remote;
     private @Nullable Completeness completeness;
@@ -138,7 +141,9 @@ public final class RestoredLog {
 
     /// The manifest and pages of the backup stay, so that it can be restored again.
     private Stream<ObjectId> adoptedIds(StoredObjects.Contents contents) {
-        return replacement == null ? contents.objects().stream().map(RemoteObject::id) : contents.ids();
+        return replacement == null
+                ? contents.objects().stream().map(RemoteObject::id)
+                : contents.ids().filter(id -> !shortened.contains(id));
     }
 
     private Promise<StoreResult<Boolean>> put(String key, byte[] bytes) {
@@ -159,6 +164,11 @@ public final class RestoredLog {
     /// Whether [#write] stores this object.
     boolean isPlanned(String key) {
         return newObjects.containsKey(key);
+    }
+
+    /// The log has only the start of this object. The rest is not adopted, so the object is not either.
+    void onShortened(ObjectId object) {
+        shortened.add(object);
     }
 
     void setCompleteness(Completeness known) {

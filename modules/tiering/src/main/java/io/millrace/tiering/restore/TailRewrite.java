@@ -79,6 +79,7 @@ final class TailRewrite {
                 .filter(location -> location.firstOffset() < end)
                 .toList();
         long prefixEnd = changed.isEmpty() ? objectEnd : changed.getFirst().firstOffset();
+        if (prefixEnd < object.offsets().end()) log.onShortened(object.id());
         if (prefixEnd > object.offsets().first())
             objects.add(new RemoteObject(
                     object.id(),

@@ -124,6 +124,12 @@ public final class ManifestChange {
         if (!object.chunks().isEmpty()) dropped.add(ObjectKeys.of(partition, object.id(), ObjectKeys.Kind.LOG));
     }
 
+    /// Like [#drop], for an object that has not expired. An inherited object may have records that a restore has not
+    /// adopted, so it is left to a sweep.
+    public void replace(RemoteObject object) {
+        if (!ids.mayBeInherited(object.id())) drop(object);
+    }
+
     /// The new manifest does not have this page of the current manifest, although it may have its objects.
     public void drop(Page page) {
         if (page instanceof Page.Stored stored) dropList(stored.ref(), ObjectKeys.Kind.PAGE);
