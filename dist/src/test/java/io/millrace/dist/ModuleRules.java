@@ -315,6 +315,7 @@ final class ModuleRules {
             "io/millrace/node/startup/NodeConfig",
             "io/millrace/node/cluster/NodeRegistration",
             "io/millrace/node/recovery/RecoverCommand",
+            "io/millrace/node/BackupsCommand",
             "io/millrace/node/StartCommand",
             "io/millrace/node/startup/SystemClock",
             "io/millrace/node/AotTraining",

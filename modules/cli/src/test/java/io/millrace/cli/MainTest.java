@@ -158,7 +158,7 @@ class MainTest {
         "topic create x --partitons 3, did you mean --partitions? See millrace topic create --help",
         "topic create x --bogus, unknown option '--bogus'; see millrace topic create --help",
         "consume x --form earliest, did you mean --from?",
-        "topic, 'missing command, one of: create, list, describe, count, alter, elect-leaders, recover-partition, delete-records, cancel-delayed, delayed, delete, view'",
+        "topic, 'missing command, one of: create, list, describe, count, alter, elect-leaders, recover-partition, delete-records, cancel-delayed, delayed, delete, restore, view'",
         "topic recover-partition t, missing required parameter: 'PARTITION'",
         "node drain, missing required parameter: 'ID'",
         "node drain one, is not an int",

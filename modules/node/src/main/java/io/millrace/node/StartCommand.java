@@ -34,7 +34,8 @@ final class StartCommand {
         var settings = options.settings();
         for (var warning : settings.warnings()) LOG.info("{}", warning);
         if (options.isDryRun()) {
-            var run = DryRun.of(ConfigValues.of(settings.texts()), options.restoreOptions(), new SystemClock());
+            var run = DryRun.of(
+                    ConfigValues.of(settings.texts()), options.restoreOptions(), new SystemClock(), Thread::sleep);
             System.out.println(options.isJson() ? run.json() : run.text());
             return;
         }

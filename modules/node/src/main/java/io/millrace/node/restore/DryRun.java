@@ -17,9 +17,9 @@ public final class DryRun {
     }
 
     /// @param settings name an object store
-    public static DryRun of(ConfigValues settings, RestoreOptions options, Clock clock)
+    public static DryRun of(ConfigValues settings, RestoreOptions options, Clock clock, Pause pause)
             throws StartupException, InterruptedException {
-        try (var source = BackupSource.open(settings, clock, Thread::sleep)) {
+        try (var source = BackupSource.open(settings, clock, pause)) {
             return new DryRun(Restore.plan(source, source.find(options.atMs()), settings));
         }
     }

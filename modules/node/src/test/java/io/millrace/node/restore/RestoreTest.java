@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.log.directory.NodeIdentity;
@@ -259,7 +260,11 @@ class RestoreTest {
     }
 
     private String dryRun(@Nullable Long atMs) throws Exception {
-        return DryRun.of(ConfigValues.of(settings), new RestoreOptions(true, "", atMs), clock)
+        return DryRun.of(
+                        ConfigValues.of(settings),
+                        new RestoreOptions(true, "", atMs),
+                        clock,
+                        _ -> fail("a dry run does not wait"))
                 .text();
     }
 
