@@ -51,7 +51,7 @@ class NewerBackupScenario {
             node.restart();
             node.awaitLog("is newer than this cluster");
             assertTrue(run(node, 1, "storage", "status", "--json").contains("--restore-from file://" + bucket));
-            run(node, 1, "storage", "discard", "--yes");
+
             run(node, 0, "topic", "delete", "orders", "--yes");
             assertTrue(HttpApi.of(node)
                             .expect(200, "POST", "storage/discard", "{\"dry_run\": true}")

@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "These are what a restore has left over, and what is newer than the cluster knows.",
+            "Missing objects are uploaded again, as far as the disks have their records.",
             "Asks for confirmation; scripts use --yes.",
             "JSON: {\"dryRun\",\"objects\",\"bytes\",\"missing\"}"
         })
@@ -75,6 +76,6 @@ final class StorageDiscard extends AdminCommand {
                 .formatted(
                         CountFormat.format(sum.objects(), "object"),
                         ByteSizeFormat.format(sum.bytes()),
-                        sum.missing() == 0 ? "" : ", and " + CountFormat.format(sum.missing(), "missing object"));
+                        sum.missing() == 0 ? "" : ", and " + CountFormat.format(sum.missing(), "missing offset"));
     }
 }

@@ -46,7 +46,7 @@ public sealed interface StorageAnswer {
     /// What a [StorageQuery.Discard] has deleted, or would delete.
     ///
     /// @param partitions how many it has looked at
-    /// @param missing    the missing objects whose records it gives up
+    /// @param missing    the offsets that it gives up, because their objects are missing
     record Discarded(int partitions, long objects, long bytes, long missing) implements StorageAnswer {
 
         public static final Discarded NONE = new Discarded(0, 0, 0, 0);

@@ -46,7 +46,8 @@ record RestoreReport(String location, BackupSource.Found found, RestorePlan plan
             lines.add("  partitions had up to " + replicas + " replicas. Until nodes join they have 1, whatever"
                     + " min.insync.replicas says");
         if (!isReadOnly)
-            lines.add("  the old backups and all other objects stay in the store until: millrace storage discard");
+            lines.add(
+                    "  the old backups, and objects that were not restored, stay in the store until: millrace storage discard");
         return String.join("\n", lines) + "\n";
     }
 

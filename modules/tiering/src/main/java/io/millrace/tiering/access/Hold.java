@@ -41,9 +41,8 @@ public record Hold(Reason reason, PartitionId partition) {
         var topic = image.topic(partition.topicId()).map(Topic::name).orElse("DELETED-TOPIC");
         return switch (reason) {
             case MISSING ->
-                ("objects of %s-%d are missing. Put back what `millrace storage verify %1$s` names; or adopt what"
-                                + " the store has with `millrace topic restore %1$s --as NEW`, and delete the topic; or give the records"
-                                + " up with `millrace storage discard --missing`")
+                ("objects of %s-%d are missing. Put back what `millrace storage verify %1$s` names; or type"
+                                + " `millrace storage discard`, which uploads again what the disks have")
                         .formatted(topic, partition.index());
             case UNKNOWN ->
                 ("it has records of %s-%d that this cluster does not know. Adopt them with"

@@ -154,16 +154,12 @@ final class Inventory {
     }
 
     /// Then nothing is known about the other objects.
-    boolean lacksManifest() {
+    private boolean lacksManifest() {
         return remote.objects() != null && named.isEmpty();
     }
 
     boolean isComplete() {
         return !lacksManifest() && missing.isEmpty();
-    }
-
-    Set<ObjectId> missing() {
-        return missing;
     }
 
     boolean hasUnknownRecords() {

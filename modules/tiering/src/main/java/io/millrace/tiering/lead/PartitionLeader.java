@@ -2,28 +2,23 @@ package io.millrace.tiering.lead;
 
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ManifestSummary;
-import io.millrace.metadata.image.ObjectId;
-import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.model.storage.UploadProgress;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shards;
-import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.Permits;
+import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.compaction.StoreCompaction;
-import io.millrace.tiering.read.Adoption;
-import io.millrace.tiering.write.Deletions;
 import io.millrace.tiering.write.Leadership;
 import io.millrace.tiering.write.ManifestChange;
 import io.millrace.tiering.write.Retirements;
 import io.millrace.tiering.write.WriteContext;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -67,9 +62,7 @@ final class PartitionLeader {
     /// A compaction that has written its objects, and waits for the commit.
     private @Nullable StoreCompaction compacted;
 
-    /// The missing objects that an operator has discarded.
-    private Set<ObjectId> givenUp = Set.of();
-
+    private boolean isDiscarding;
     private boolean isSweeping;
     private boolean wasHeld;
     private boolean mayHaveInherited;
@@ -98,6 +91,7 @@ final class PartitionLeader {
     void poll() {
         var open = leadership.partition();
         if (open.isEmpty() || changeFirstId != NO_ID || !hasPassed(nextChangeNs)) return;
+        if (isDiscarding && compacted == null) return;
         var partition = open.get();
         var summary = leadership.remote().objects();
         boolean isCompacting = compactionFirstId != NO_ID;
@@ -110,8 +104,6 @@ final class PartitionLeader {
         if (isSweepDue(partition)) sweep();
         if (compacted != null) {
             runChange("its compaction cannot be committed", this::commitCompaction);
-        } else if (!isCompacting && !givenUp.isEmpty()) {
-            runChange("its missing objects cannot be given up", this::giveUpMissing);
         } else if (summary != null && !isCompacting && isExpiryDue(partition, summary)) {
             nextExpiryNs = access.nowNs() + access.config().tick().toNanos();
             runChange("its old objects cannot be dropped", this::expire);
@@ -159,10 +151,10 @@ final class PartitionLeader {
                 lastFailure = failure.message();
                 if (failures == LOGGED_FAILURES && failure.isOfObject()) nextSweepNs = access.nowNs();
                 if (failures == LOGGED_FAILURES)
-                    LOG.warn("partition {}: {} now: {}", name(), problem, failure.message());
+                    LOG.warn("partition {}: {} now: {}", leadership.name(), problem, failure.message());
                 return;
             }
-            if (failures >= LOGGED_FAILURES) LOG.info("partition {}: the object store works again", name());
+            if (failures >= LOGGED_FAILURES) LOG.info("partition {}: the object store works again", leadership.name());
             failures = 0;
             Shards.execute(access.shard(), this::poll);
         });
@@ -228,7 +220,10 @@ final class PartitionLeader {
                 return;
             }
             if (result instanceof StoreResult.Failed<Boolean>(var failure) && !leadership.isOver()) {
-                LOG.warn("partition {} cannot be compacted in the object store now: {}", name(), failure.message());
+                LOG.warn(
+                        "partition {} cannot be compacted in the object store now: {}",
+                        leadership.name(),
+                        failure.message());
                 compactionFailures = Math.min(compactionFailures + 1, MAX_COMPACTION_BACKOFFS);
             } else compactionFailures = 0;
             endCompaction(compaction);
@@ -271,7 +266,7 @@ final class PartitionLeader {
                     isSweeping = false;
                     wasHeld = access.holds().has(Hold.Reason.MISSING, leadership.id());
                     if (result instanceof StoreResult.Failed<Boolean>(var failure) && failure.isOfObject())
-                        LOG.warn("partition {} cannot be swept: {}", name(), failure.message());
+                        LOG.warn("partition {} cannot be swept: {}", leadership.name(), failure.message());
                     boolean isComplete = result.equals(StoreResult.of(true)) && nextSweepNs == scheduledNs && !wasHeld;
                     var pause = isComplete
                             ? Retirements.searchInterval(config)
@@ -288,43 +283,24 @@ final class PartitionLeader {
         });
     }
 
-    /// Deletes the objects that this cluster has neither written nor adopted, and ends the holds of the partition.
+    /// Waits for the running change and compaction, and lets no other begin meanwhile.
     Promise<StoreResult<StorageAnswer.Discarded>> discard(StorageQuery.Discard query) {
-        return withInventory(inventory -> {
-            if (inventory.lacksManifest())
-                return refuse(
-                        "its manifest is missing. Put it back; or adopt what the store has with `millrace topic restore NAME"
-                                + " --as NEW`, and delete the topic; or give up its uploaded records with `millrace topic delete-records`");
-            if (!inventory.isComplete() && !query.includesMissing())
-                return refuse(
-                        "objects are missing, and other objects may have their records. See `millrace storage verify`, or give"
-                                + " those records up with --missing");
-            var own = new StorageAnswer.Discarded(1, 0, 0, inventory.missing().size());
-            return StoreResult.then(Deletions.discard(access, inventory.foreign(), query.isDryRun()), deleted -> {
-                if (query.isDryRun()) return Promise.completed(StoreResult.of(own.plus(deleted)));
-                givenUp = inventory.missing();
+        return turns.sweeps().run(1, () -> {
+            isDiscarding = true;
+            var idle = Steps.whileTrue(
+                    () -> Math.min(changeFirstId, compactionFirstId) != NO_ID && !leadership.isOver(),
+                    () -> access.after(access.backoffNs(1)).map(StoreResult::of));
+            var discarded = StoreResult.then(
+                    idle, _ -> new PartitionDiscard(context, leadership, turns.transfers(), query).run());
+            discarded.thenAccept(_ -> {
+                isDiscarding = false;
+                if (query.isDryRun()) return;
+                failures = 0;
+                nextChangeNs = access.nowNs();
                 nextSweepNs = access.nowNs();
-                return StoreResult.then(
-                                Adoption.extend(
-                                        inventory.stored(), access.image().clusterId(), inventory.namedIds()),
-                                _ -> access.holds().release(new Hold(Hold.Reason.UNKNOWN, leadership.id()), access))
-                        .map(result -> result.map(_ -> own.plus(deleted)));
             });
+            return discarded;
         });
-    }
-
-    private <T> Promise<StoreResult<T>> refuse(String reason) {
-        return Promise.completed(
-                StoreResult.failed(StoreFailure.Kind.REFUSED, "partition %s: %s".formatted(name(), reason)));
-    }
-
-    private Promise<StoreResult<Boolean>> giveUpMissing() {
-        return MissingRecords.giveUp(context, leadership, givenUp)
-                .map(result -> result.map(_ -> {
-                    givenUp = Set.of();
-                    nextSweepNs = access.nowNs();
-                    return true;
-                }));
     }
 
     Leadership leadership() {
@@ -337,10 +313,5 @@ final class PartitionLeader {
                 .partition()
                 .map(partition -> uploads.lagMs(partition, access.nowNs()))
                 .orElse(0L);
-    }
-
-    private String name() {
-        return access.image().topic(leadership.id().topicId()).map(Topic::name).orElse("?") + "-"
-                + leadership.id().index();
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.log.EpochHistory;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.OffsetRange;
@@ -67,6 +68,28 @@ final class Upload {
                 _ -> commit(objects == null ? firstOffset : objects.compaction().end()));
         committed.thenAccept(_ -> change.close());
         return committed.map(result -> result.map(_ -> endOffset >= targetOffset));
+    }
+
+    /// Uploads again what the store has lost, and replaces the whole manifest. A sweep finds what that has named.
+    Promise<StoreResult<Boolean>> run(Repair repair) {
+        var summary = before.objects();
+        var open = leadership.partition();
+        if (summary == null || open.isEmpty()) return Promise.completed(ManifestChange.interrupted());
+        endOffset = repair.endOffset();
+        targetOffset = before.endOffset();
+        change.addEpochs(EpochHistory.of(repair.epochs()).within(new OffsetRange(0, endOffset)));
+        change.addEpochs(open.get().offsetSearch().epochs().within(new OffsetRange(endOffset, targetOffset)));
+        var written = StoreResult.then(
+                Steps.forEach(repair.objects(), change::append),
+                _ -> Steps.whileTrue(() -> endOffset < targetOffset, this::uploadSegments));
+        var committed = StoreResult.then(
+                written,
+                _ -> change.commit(
+                        before,
+                        new ManifestChange.Outcome(0, summary.lastEpoch(), summary.compaction()),
+                        leadership::partition));
+        committed.thenAccept(_ -> change.close());
+        return committed;
     }
 
     private Optional<Partition> copying() {

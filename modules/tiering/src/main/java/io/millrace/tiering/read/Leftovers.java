@@ -3,16 +3,24 @@ package io.millrace.tiering.read;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.store.Listing;
+import io.millrace.store.ObjectStore;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Note;
 import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Tells for the keys of a listing whether a restore has left them over; see [Adoption]. Belongs to one event loop.
 public final class Leftovers {
+
+    private static final String KEPT_TOPICS = "kept";
 
     private final StoreAccess access;
 
@@ -22,19 +30,40 @@ public final class Leftovers {
     private Adoption adoption = Adoption.NONE;
     private boolean hasFoundAny;
 
+    /// See [#keepTopics]; null until it is read.
+    private long @Nullable [] keptTopics;
+
     public Leftovers(StoreAccess access) {
         this.access = access;
+    }
+
+    /// Notes the topics that were deleted before the restored backup. An earlier backup may still have them.
+    public static Promise<StoreResult<Boolean>> keepTopics(
+            Stream<Uuid> topics, ObjectStore store, Executor loop, String clusterId) {
+        return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.TOPICS, KEPT_TOPICS))
+                .write(topics.mapToLong(Uuid::getLeastSignificantBits).sorted().toArray());
+    }
+
+    private Promise<StoreResult<Adoption>> adoptionOf(PartitionId owner) {
+        var topics = keptTopics == null
+                ? access.note(ObjectKeys.TOPICS, KEPT_TOPICS).read()
+                : Promise.completed(StoreResult.of(keptTopics));
+        return StoreResult.then(topics, kept -> {
+            keptTopics = kept;
+            return Arrays.binarySearch(kept, owner.topicId().getLeastSignificantBits()) >= 0
+                    ? Promise.completed(StoreResult.of(Adoption.of(Integer.MAX_VALUE, Stream.empty())))
+                    : Adoption.read(
+                            new StoredObjects(access.store(), access.loop(), owner),
+                            access.image().clusterId());
+        });
     }
 
     public Promise<StoreResult<Boolean>> contains(String key) {
         var owner = ObjectKeys.partitionOf(key);
         var id = ObjectKeys.idOf(key);
         if (owner.isEmpty() || id.isEmpty()) return Promise.completed(StoreResult.of(false));
-        var read = owner.get().equals(partition)
-                ? Promise.completed(StoreResult.of(adoption))
-                : Adoption.read(
-                        new StoredObjects(access.store(), access.loop(), owner.get()),
-                        access.image().clusterId());
+        var read =
+                owner.get().equals(partition) ? Promise.completed(StoreResult.of(adoption)) : adoptionOf(owner.get());
         return read.map(result -> result.map(found -> {
             partition = owner.get();
             adoption = found;

@@ -1,5 +1,6 @@
 package io.millrace.tiering.restore;
 
+import io.millrace.metadata.controller.RecoveredMetadata;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
@@ -35,10 +36,16 @@ public final class IntactLogSearch {
     private final ManifestSummary named;
     private final OffsetRange wanted;
     private final NavigableMap<String, Long> listed;
+
+    /// Objects from this leader epoch on may be those of a later cluster, which has compacted them with its own
+    /// records.
+    private final long foreignEpoch;
+
     private @Nullable Manifest namedManifest;
     private @Nullable Candidate best;
 
-    private IntactLogSearch(RestoredLog log, ManifestSummary named, NavigableMap<String, Long> listed) {
+    private IntactLogSearch(RestoredLog log, ManifestSummary named, NavigableMap<String, Long> listed, int epoch) {
+        this.foreignEpoch = (long) epoch + RecoveredMetadata.EPOCH_GAP - 1;
         this.stored = log.stored();
         this.log = log;
         this.named = named;
@@ -52,7 +59,8 @@ public final class IntactLogSearch {
     /// @param mayRepair if not, the result only has the warnings
     public static Promise<StoreResult<RestoredLog>> run(StoredObjects stored, ClusterImage image, boolean mayRepair) {
         return StoreResult.then(stored.list(), listed -> {
-            int epoch = image.partition(stored.partition()).orElseThrow().leaderEpoch();
+            int ownEpoch = image.partition(stored.partition()).orElseThrow().leaderEpoch();
+            int epoch = ownEpoch;
             if (!listed.isEmpty())
                 epoch = Math.max(
                         epoch, ObjectKeys.idOf(listed.lastKey()).orElseThrow().leaderEpoch());
@@ -60,7 +68,7 @@ public final class IntactLogSearch {
             var named = log.remote().objects();
             var searched = named == null || !log.remote().hasRecords()
                     ? Steps.done()
-                    : new IntactLogSearch(log, named, listed).search(image.clusterId(), mayRepair);
+                    : new IntactLogSearch(log, named, listed, ownEpoch).search(image.clusterId(), mayRepair);
             return searched.map(result -> result.map(_ -> log));
         });
     }
@@ -134,6 +142,8 @@ public final class IntactLogSearch {
     private List<RemoteObject> wantedObjects(StoredObjects.Contents contents) {
         return contents.objects().stream()
                 .filter(object -> wantedOffsets(object) > 0)
+                .takeWhile(object ->
+                        contents.ref().equals(named.manifest()) || object.id().leaderEpoch() < foreignEpoch)
                 .toList();
     }
 

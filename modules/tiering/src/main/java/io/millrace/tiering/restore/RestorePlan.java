@@ -1,6 +1,9 @@
 package io.millrace.tiering.restore;
 
+import io.millrace.config.ConfigValues;
+import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
@@ -10,20 +13,24 @@ import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.Backup;
 import io.millrace.tiering.delay.DelayLogStore;
+import io.millrace.tiering.read.Leftovers;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// What a restore makes of a backup, given what the store really has.
 ///
 /// @param backup with the remote logs of `logs`, and leader epochs that no object exceeds
 /// @param logs   of all partitions that may be tiered
-public record RestorePlan(Backup backup, Map<PartitionId, RestoredLog> logs, Findings findings) {
+public record RestorePlan(
+        Backup backup, Map<PartitionId, RestoredLog> logs, Findings findings, ObjectStore store, Executor loop) {
 
     /// What the operator must know, besides the warnings of each log.
     ///
@@ -61,7 +68,11 @@ public record RestorePlan(Backup backup, Map<PartitionId, RestoredLog> logs, Fin
             var reconciled =
                     isReadOnly ? reconciliation.runReadOnly() : reconciliation.run(new DelayLogStore(store, loop));
             return reconciled.map(result -> result.map(planned -> new RestorePlan(
-                    planned.withImage(imageWith(backup.image(), logs)), logs, reconciliation.findings(planned))));
+                    planned.withImage(imageWith(backup.image(), logs)),
+                    logs,
+                    reconciliation.findings(planned),
+                    store,
+                    loop)));
         });
     }
 
@@ -80,7 +91,24 @@ public record RestorePlan(Backup backup, Map<PartitionId, RestoredLog> logs, Fin
 
     /// Adds what the restored cluster needs to the store. Can be repeated, and does not disturb the owner of the store.
     public Promise<StoreResult<Boolean>> write(String clusterId) {
-        return Steps.forEachConcurrently(
-                List.copyOf(logs.values()), Reconciliation.LOGS_AT_A_TIME, log -> log.write(clusterId));
+        var deleted = backup.image().records().stream()
+                .flatMap(record ->
+                        record instanceof MetadataRecord.TopicTombstone(var topic) ? Stream.of(topic) : Stream.empty());
+        return StoreResult.then(
+                Leftovers.keepTopics(deleted, store, loop, clusterId),
+                _ -> Steps.forEachConcurrently(
+                        List.copyOf(logs.values()),
+                        Reconciliation.LOGS_AT_A_TIME,
+                        log -> log.write(clusterId, !isCompacted(log.stored().partition()))));
+    }
+
+    /// Within minutes, a compaction would replace all the objects that a second restore needs.
+    private boolean isCompacted(PartitionId partition) {
+        var topic = ConfigResource.topic(
+                backup.image().topic(partition.topicId()).orElseThrow().name());
+        return ConfigValues.of(Objects.requireNonNullElse(backup.topicDefaults(), Map.of()))
+                .overriddenBy(backup.image().config(topic))
+                .get(TopicSettings.CLEANUP_POLICY)
+                .contains("compact");
     }
 }

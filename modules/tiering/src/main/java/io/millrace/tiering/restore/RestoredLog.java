@@ -129,13 +129,17 @@ public final class RestoredLog {
     }
 
     /// Stores the new objects, and which objects the restored cluster may delete later.
-    Promise<StoreResult<Boolean>> write(String clusterId) {
+    ///
+    /// @param mayDelete if not, all objects stay until an operator discards them, or they expire
+    Promise<StoreResult<Boolean>> write(String clusterId, boolean mayDelete) {
         var written = Steps.forEach(
                 List.copyOf(newObjects.entrySet()),
                 object -> StoreResult.then(object.getValue().get(), bytes -> put(object.getKey(), bytes)));
         return StoreResult.then(
                 StoreResult.then(written, _ -> contents()),
-                contents -> Adoption.of(firstEpoch(), contents.stream().flatMap(this::adoptedIds))
+                contents -> Adoption.of(
+                                firstEpoch(),
+                                contents.stream().filter(_ -> mayDelete).flatMap(this::adoptedIds))
                         .write(stored, clusterId));
     }
 

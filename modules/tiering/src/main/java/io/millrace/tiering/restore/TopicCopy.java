@@ -58,7 +58,7 @@ final class TopicCopy {
                     source.warnings().forEach(warning -> warn(source, warning));
                     return StoreResult.then(
                             copyLog(source, copy, shiftMs),
-                            _ -> copy.write(access.image().clusterId()));
+                            _ -> copy.write(access.image().clusterId(), true));
                 })
                 .map(result -> result.map(_ -> List.copyOf(copies.values())));
     }

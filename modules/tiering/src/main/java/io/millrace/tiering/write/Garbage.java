@@ -1,8 +1,13 @@
 package io.millrace.tiering.write;
 
+import io.millrace.model.PartitionId;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Hold;
+import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.LinkedHashMap;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +26,7 @@ public final class Garbage {
     private final StoreAccess access;
     /// By key, from which [StoreClock#backupMs] on the object may be deleted; in that order.
     private final LinkedHashMap<String, Long> dueMs = new LinkedHashMap<>();
+    private Set<PartitionId> forgotten = Set.of();
     private int deleting;
     private int failures;
     private long retryNs;
@@ -32,12 +38,22 @@ public final class Garbage {
 
     /// Call this only when this loop's image has the manifest that no longer names the object.
     public void add(String key) {
-        if (!isFull()) dueMs.putIfAbsent(key, access.deletionDueMs());
+        boolean isHeld = ObjectKeys.partitionOf(key)
+                .filter(partition -> access.holds().has(Hold.Reason.MISSING, partition))
+                .isPresent();
+        if (!isFull() && !isHeld) dueMs.putIfAbsent(key, access.deletionDueMs());
     }
 
     /// Like [#add], for an object that backups may name. With a history, a sweep adds it when its [Retirements] allow.
     public void retire(String key) {
         if (access.config().history().isZero()) add(key);
+    }
+
+    /// A repair may name the garbage of a held partition again. The sweep after the hold finds the rest.
+    public void forget(Set<PartitionId> partitions) {
+        dueMs.keySet()
+                .removeIf(key ->
+                        ObjectKeys.partitionOf(key).filter(partitions::contains).isPresent());
     }
 
     public boolean isFull() {
@@ -46,6 +62,9 @@ public final class Garbage {
 
     /// Starts the deletions that are due.
     public void deleteDue() {
+        var held = access.holds().all().stream().map(Hold::partition).collect(Collectors.toSet());
+        if (!held.isEmpty() && !held.equals(forgotten)) forget(held);
+        forgotten = held;
         while (deleting < MAX_DELETING
                 && !dueMs.isEmpty()
                 && access.nowNs() - retryNs >= 0

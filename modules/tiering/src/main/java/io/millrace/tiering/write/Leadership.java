@@ -1,6 +1,7 @@
 package io.millrace.tiering.write;
 
 import io.millrace.metadata.image.RemoteLog;
+import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
@@ -23,6 +24,10 @@ public record Leadership(Shard shard, PartitionId id, ObjectIds ids) {
                 .partition(id)
                 .filter(state -> state.leaderEpoch() == ids.leaderEpoch())
                 .isEmpty();
+    }
+
+    public String name() {
+        return shard.image().topic(id.topicId()).map(Topic::name).orElse("?") + "-" + id.index();
     }
 
     public RemoteLog remote() {

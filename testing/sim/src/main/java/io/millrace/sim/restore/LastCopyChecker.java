@@ -77,6 +77,11 @@ final class LastCopyChecker implements SimBucket.Observer {
                 : Optional.empty();
     }
 
+    /// A restored cluster does not complete the deletions of its predecessor.
+    void onRestore() {
+        deletedTopics.clear();
+    }
+
     void onTopicDeleted(Uuid topic) {
         deletedTopics.add(topic);
     }

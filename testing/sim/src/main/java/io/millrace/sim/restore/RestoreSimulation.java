@@ -47,6 +47,8 @@ public final class RestoreSimulation implements Simulation {
     private static final List<StoreFault> FAULTS =
             List.of(StoreFault.THROTTLED, StoreFault.DENIED, StoreFault.CUT, StoreFault.SLOW, StoreFault.LATE);
 
+    private static final int MAX_REQUEST_MS = 1_500;
+
     private final SplittableRandom random;
     private final SimulationContext first;
     private final Timeline timeline;
@@ -205,6 +207,9 @@ public final class RestoreSimulation implements Simulation {
         var lost = life;
         life = newLife(first.newSite(random.split()), config, 0);
         var restore = new SimRestore(life, bucket, random.split());
+        lost.await("its last requests have arrived", () -> !bucket.hasLateRequests());
+        timeline.runFor(MAX_REQUEST_MS);
+        checker.onRestore();
         var plan = restore.run(skipped, false);
         if (matchesStore) restore.check(plan, lost.writers, false);
         matchesStore &=

@@ -77,11 +77,30 @@ class HeldDeletionTest {
                 "there is a hold", () -> !cluster.bucket.keys(ObjectKeys.HOLDS).isEmpty());
 
         assertInstanceOf(StoreResult.Failed.class, discard(cluster, false));
-        assertEquals(StoreResult.of(new StorageAnswer.Discarded(1, 0, 0, lost.size())), discard(cluster, true));
+        assertEquals(StoreResult.of(new StorageAnswer.Discarded(1, 0, 0, 3)), discard(cluster, true));
         cluster.await(
                 "the hold has ended",
                 () -> cluster.bucket.keys(ObjectKeys.HOLDS).isEmpty());
         assertEquals(List.of(3L, 4L), cluster.client.readAll("orders", 0));
+    }
+
+    @Test
+    void aDiscardUploadsAgainWhatTheDiskHas() {
+        var cluster = cluster(0);
+        cluster.set("orders", "local.retention.ms", "3600000");
+        cluster.settle();
+        var olderBucket = cluster.bucket.contents().tailMap(ObjectKeys.TOPICS);
+        cluster.write("orders", 2);
+        cluster.settle();
+        cluster.stopChecks();
+        cluster.objects().forEach(cluster.bucket::lose);
+        olderBucket.forEach(cluster.bucket::receive);
+
+        assertEquals(StoreResult.of(new StorageAnswer.Discarded(1, 0, 0, 0)), discard(cluster, false));
+        cluster.set("orders", "local.retention.ms", "0");
+        cluster.awaitCold("orders");
+        cluster.runFor(2_000);
+        assertEquals(List.of(0L, 1L, 2L, 3L, 4L), cluster.client.readAll("orders", 0));
     }
 
     private static StoreResult<StorageAnswer.Discarded> discard(TieredCluster cluster, boolean includesMissing) {

@@ -1,0 +1,95 @@
+package io.millrace.tiering.lead;
+
+import io.millrace.log.EpochHistory;
+import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.model.OffsetRange;
+import io.millrace.model.Promise;
+import io.millrace.replica.Partition;
+import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.format.RemoteObject;
+import io.millrace.tiering.read.StoredObjects;
+import io.millrace.tiering.restore.IntactLogSearch;
+import io.millrace.tiering.restore.RestoredLog;
+import io.millrace.tiering.write.Leadership;
+import io.millrace.tiering.write.ManifestChange;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A new manifest for a partition whose objects are missing. It begins with what the store still has, and continues
+/// with a new upload from the leader's disk. Consumers skip the offsets that neither has, as after a compaction.
+final class Repair {
+
+    private static final RemoteObject.Times GAP_TIMES = new RemoteObject.Times(0, 0, ManifestSummary.NEVER);
+
+    private final Leadership leadership;
+    private final long localStart;
+    private final List<RemoteObject> objects = new ArrayList<>();
+    private List<EpochHistory.Entry> epochs = List.of();
+    private long endOffset;
+    private long lostOffsets;
+
+    private Repair(Leadership leadership, Partition partition) {
+        this.leadership = leadership;
+        this.localStart = Math.min(
+                partition.tiers().localStartOffset(), leadership.remote().endOffset());
+        this.endOffset = leadership.remote().startOffset();
+    }
+
+    /// Changes nothing.
+    static Promise<StoreResult<Repair>> plan(StoreAccess access, Leadership leadership) {
+        var open = leadership.partition();
+        if (open.isEmpty() || leadership.isOver()) return Promise.completed(ManifestChange.interrupted());
+        var repair = new Repair(leadership, open.get());
+        var stored = new StoredObjects(access.store(), access.loop(), leadership.id());
+        var found = StoreResult.then(IntactLogSearch.run(stored, access.image(), true), RestoredLog::contents);
+        return StoreResult.then(found, contents -> {
+            contents.ifPresent(best -> repair.epochs = best.manifest().epochs());
+            var candidates = contents.map(StoredObjects.Contents::objects).orElse(List.of());
+            return StoreResult.then(stored.list(), listed -> stored.missing(candidates, listed))
+                    .map(result -> result.map(missing -> repair.keep(candidates.stream()
+                            .filter(object -> !missing.contains(object.id()))
+                            .toList())));
+        });
+    }
+
+    private Repair keep(List<RemoteObject> intact) {
+        for (var object : intact) {
+            var offsets = object.offsets();
+            // beyond the end of this log, an object may have the records of another history
+            if (offsets.first() > Math.max(endOffset, localStart)
+                    || offsets.end() > leadership.remote().endOffset()) break;
+            skipTo(offsets.first());
+            objects.add(object);
+            endOffset = offsets.end();
+        }
+        skipTo(localStart);
+        return this;
+    }
+
+    private void skipTo(long offset) {
+        if (offset <= endOffset) return;
+        objects.add(new RemoteObject(
+                leadership.ids().next(), new OffsetRange(endOffset, offset), GAP_TIMES, false, List.of()));
+        lostOffsets += offset - endOffset;
+        endOffset = offset;
+    }
+
+    /// The objects before the new upload.
+    List<RemoteObject> objects() {
+        return objects;
+    }
+
+    List<EpochHistory.Entry> epochs() {
+        return epochs;
+    }
+
+    /// Where the new upload begins.
+    long endOffset() {
+        return endOffset;
+    }
+
+    long lostOffsets() {
+        return lostOffsets;
+    }
+}
