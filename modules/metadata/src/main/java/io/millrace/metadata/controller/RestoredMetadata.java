@@ -3,6 +3,7 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.BackupAwaited;
 import io.millrace.metadata.image.MetadataRecord.ClusterCreated;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.DiskQuotaExceeded;
@@ -90,6 +91,8 @@ public final class RestoredMetadata {
             case RemoteLogSet(var partition, var log) -> Optional.of(new RemoteLogSet(partition, withVersionGap(log)));
             // the credentials of links are encrypted with the key of the lost cluster
             case LinkRecord link when !(link instanceof SharedProducerIdsUsed) -> Optional.empty();
+            // the owner of the store completes the restore of a topic, and this cluster follows it
+            case BackupAwaited _ when isReadOnly -> Optional.empty();
             case ConfigSet setting when !isRestored(setting) -> Optional.empty();
             default -> Optional.of(record);
         };

@@ -66,6 +66,18 @@ class TopicRestoreRulesTest {
     }
 
     @Test
+    void aReadOnlyClusterThatStartsMeanwhileGetsTheTopic() {
+        reserve(ID);
+        var reader = RestoredMetadataTest.restore(cluster.image(), true);
+        cluster.execute(FILL);
+
+        FollowedTopics.commands(reader.image(), cluster.image()).forEach(reader::execute);
+
+        assertEquals(LOG, reader.image().remoteLogs().of(new PartitionId(ID, 0)));
+        assertTrue(reader.state("orders").hasLeader());
+    }
+
+    @Test
     void aReservationOutlastsARecoveryOfTheQuorum() {
         cluster.execute(new StoreCommand.AdvanceStoreClock(new StoreClock(100, 0, 0)));
         reserve(ID);
