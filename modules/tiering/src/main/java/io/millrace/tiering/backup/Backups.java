@@ -50,6 +50,9 @@ public final class Backups {
     private int failedComparisons;
     private boolean isFailing;
 
+    /// Whether flushes wait for the running backup. They read it when it ends, also if this node is not on duty.
+    private boolean isFlushing;
+
     /// The flushes that wait for the next backup.
     private final List<Promise<StoreResult<Long>>> waiting = new ArrayList<>();
 
@@ -94,7 +97,7 @@ public final class Backups {
         if (logs.clock().backupWallMs() != 0) backupWallMs = logs.clock().backupWallMs();
         duty.onClock(before.remoteLogs().clock(), logs.clock());
         if (!isResponsible()) {
-            writer.forget();
+            if (!isFlushing) writer.forget();
             delayLogSweep.forget();
         } else if (!duty.isOnDuty(before)) tick();
         else if (!access.config().isReadOnly()
@@ -201,6 +204,7 @@ public final class Backups {
         var flushes = List.copyOf(waiting);
         waiting.clear();
         if (flushes.isEmpty() && !isResponsible()) return Promise.completed(false);
+        isFlushing = !flushes.isEmpty();
         return runRound().map(result -> {
             var wallMs = result.<Long>flatMap(clock -> clock.backupWallMs() == 0
                     ? StoreResult.failed(
@@ -208,6 +212,7 @@ public final class Backups {
                             "the store may have a newer backup; see `millrace storage status`")
                     : StoreResult.of(clock.backupWallMs()));
             flushes.forEach(flush -> flush.complete(wallMs));
+            isFlushing = false;
             return !isFailing;
         });
     }

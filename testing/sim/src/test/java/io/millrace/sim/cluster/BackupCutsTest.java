@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.TransactionMarker;
+import io.millrace.sim.store.StoreFault;
 import io.millrace.tiering.access.ObjectKeys;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /// What running nodes keep in the store, and what they delete, for the cuts of backups.
@@ -35,6 +38,28 @@ class BackupCutsTest {
 
         cluster.set("events", "remote.copy.lag.ms", "0");
         cluster.await("a compaction", () -> cluster.remote("table").firstLocalOffset() > 0);
+    }
+
+    @Test
+    void aFlushNamesLostTransactionsAlsoOnANodeThatIsNotOnDuty() {
+        cluster.createTopic("events");
+        cluster.runFor(1_000);
+        // the metadata changes while node 3 tidies up after its backup
+        cluster.fail(request -> request.node() == 3 && request.key().endsWith("pinned"), StoreFault.SLOW);
+        cluster.write("events", new BatchBuilder().producer(8, (short) 0, 0).transactional(), "open");
+        cluster.write("events", new BatchBuilder().producer(7, (short) 0, 0).transactional(), "committed");
+        cluster.append("events", new TransactionMarker(true, 0).toBatch(7, (short) 0, 0));
+
+        var broker = Objects.requireNonNull(
+                TestCluster.process(cluster.nodes.node(3)).brokerRuntime());
+        var backups = Objects.requireNonNull(broker.tiering()).backups();
+        var flush = backups.newFlush();
+        backups.loop().execute(() -> flush.run(_ -> true, Duration.ZERO));
+        cluster.await("the flush ends", () -> flush.progress().isDone());
+
+        assertEquals(
+                "a restore would lack the last transactions of events",
+                flush.progress().problems().getLast());
     }
 
     @Test
