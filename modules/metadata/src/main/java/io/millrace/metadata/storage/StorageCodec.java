@@ -3,8 +3,8 @@ package io.millrace.metadata.storage;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.RemoteLogCodec;
+import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.metadata.image.VersionedMessage;
-import io.millrace.model.PartitionId;
 import io.millrace.model.storage.PartitionStorage;
 import io.millrace.model.storage.PartitionStorage.Tiering;
 import io.millrace.model.storage.StorageAnswer;
@@ -39,7 +39,7 @@ public final class StorageCodec {
             }
             case StorageQuery.Upload(var targets) -> {
                 out.list(targets, target -> {
-                    write(target.partition(), out);
+                    ValueCodecs.write(target.partition(), out);
                     out.number(target.endOffset());
                 });
                 yield 6;
@@ -76,7 +76,7 @@ public final class StorageCodec {
             case 5 -> new StorageQuery.Flush(in.longNumber());
             case 6 ->
                 new StorageQuery.Upload(
-                        in.list(() -> new StorageQuery.Upload.Target(partitionId(in), in.longNumber())));
+                        in.list(() -> new StorageQuery.Upload.Target(ValueCodecs.partitionId(in), in.longNumber())));
             case 7 ->
                 new StorageQuery.RestoreTopic(
                         in.longNumber(), in.text(), in.text(), in.optional(in::longNumber), in.flag());
@@ -157,8 +157,8 @@ public final class StorageCodec {
                 new StorageAnswer.BackupList(
                         in.text(), in.list(() -> new StorageAnswer.BackupList.Point(in.text(), in.longNumber())));
             case 6 ->
-                new StorageAnswer.Uploading(in.list(
-                        () -> new UploadProgress(partitionId(in), in.longNumber(), in.longNumber(), in.text())));
+                new StorageAnswer.Uploading(in.list(() ->
+                        new UploadProgress(ValueCodecs.partitionId(in), in.longNumber(), in.longNumber(), in.text())));
             case 7 ->
                 new StorageAnswer.Flushed(
                         in.flag(),
@@ -233,7 +233,7 @@ public final class StorageCodec {
     }
 
     private static void write(UploadProgress progress, FieldWriter out) {
-        write(progress.partition(), out);
+        ValueCodecs.write(progress.partition(), out);
         numbers(out, progress.targetOffset(), progress.firstOffset());
         out.text(progress.problem());
     }
@@ -250,15 +250,6 @@ public final class StorageCodec {
         numbers(out, restored.backupWallMs(), restored.copiedBytes(), restored.totalBytes());
         out.list(restored.partitions(), offsets -> RemoteLogCodec.write(offsets, out));
         out.list(restored.warnings(), out::text);
-    }
-
-    private static void write(PartitionId partition, FieldWriter out) {
-        out.uuid(partition.topicId());
-        out.count(partition.index());
-    }
-
-    private static PartitionId partitionId(FieldReader in) {
-        return new PartitionId(in.uuid(), in.unsignedNumber());
     }
 
     private static void numbers(FieldWriter out, long... values) {

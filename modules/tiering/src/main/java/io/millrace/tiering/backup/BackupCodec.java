@@ -5,7 +5,7 @@ import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.UnreadableRecordException;
-import io.millrace.model.PartitionId;
+import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.model.record.LogRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -98,8 +98,7 @@ public final class BackupCodec {
         out.text(group.group());
         out.flag(group.isShareGroup());
         out.list(group.offsets(), entry -> {
-            out.uuid(entry.partition().topicId());
-            out.count(entry.partition().index());
+            ValueCodecs.write(entry.partition(), out);
             out.number(entry.offset());
             out.text(entry.metadata());
             out.number(entry.skippedEnd());
@@ -161,7 +160,7 @@ public final class BackupCodec {
     }
 
     private static GroupOffsets.Entry entry(FieldReader in, int version, boolean isShareGroup) {
-        var partition = new PartitionId(in.uuid(), in.unsignedNumber());
+        var partition = ValueCodecs.partitionId(in);
         long offset = in.longNumber();
         var metadata = in.text();
         // the group may have skipped any earlier record, so none counts as consumed

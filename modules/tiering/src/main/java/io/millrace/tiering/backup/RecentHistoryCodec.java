@@ -3,6 +3,7 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.RemoteLogCodec;
+import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.tiering.cut.CommitSet;
 import io.millrace.tiering.cut.CutCodec;
 import io.millrace.tiering.cut.CutHistory;
@@ -30,7 +31,7 @@ final class RecentHistoryCodec {
 
     private static void write(CutHistory cuts, FieldWriter out) {
         CutCodec.writeByPartition(cuts.positions(), position -> CutCodec.write(position, out), out);
-        out.list(cuts.untiered(), partition -> CutCodec.write(partition, out));
+        out.list(cuts.untiered(), partition -> ValueCodecs.write(partition, out));
         out.map(cuts.delayLogEnds(), index -> out.number(index), out::number);
         out.list(cuts.intervals(), interval -> {
             out.number(interval.fromMs());
@@ -55,7 +56,7 @@ final class RecentHistoryCodec {
                 new TreeMap<>(set.groups()),
                 out::text,
                 offsets -> out.list(offsets, offset -> {
-                    CutCodec.write(offset.partition(), out);
+                    ValueCodecs.write(offset.partition(), out);
                     out.number(offset.offset());
                     out.text(offset.metadata());
                 }));
@@ -100,7 +101,7 @@ final class RecentHistoryCodec {
     private static CutHistory cuts(FieldReader in) {
         return new CutHistory(
                 CutCodec.byPartition(in, () -> CutCodec.position(in)),
-                new LinkedHashSet<>(in.list(() -> CutCodec.partition(in))),
+                new LinkedHashSet<>(in.list(() -> ValueCodecs.partitionId(in))),
                 ends(in),
                 in.list(() -> new CutHistory.Interval(in.longNumber(), in.longNumber(), in.list(() -> set(in)))),
                 new CutHistory.Gaps(in.longNumber(), in.longNumber()));
@@ -113,7 +114,8 @@ final class RecentHistoryCodec {
                         in, () -> new CommitSet.Change(CutCodec.position(in), CutCodec.position(in), ends(in))),
                 in.map(
                         in::text,
-                        () -> in.list(() -> new CommitSet.Offset(CutCodec.partition(in), in.longNumber(), in.text()))),
+                        () -> in.list(
+                                () -> new CommitSet.Offset(ValueCodecs.partitionId(in), in.longNumber(), in.text()))),
                 CutCodec.byPartition(in, in::longNumber),
                 in.flag());
     }

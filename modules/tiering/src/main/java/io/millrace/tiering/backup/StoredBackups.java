@@ -75,11 +75,11 @@ public final class StoredBackups {
         return StoreResult.then(owner(), owner -> list().map(listed -> listed.map(all -> new Contents(owner, all))));
     }
 
-    /// With only the [Contents#candidates].
     DelayLogStore delayLogs() {
         return new DelayLogStore(store, loop);
     }
 
+    /// With only the [Contents#candidates].
     public Promise<StoreResult<Contents>> contents() {
         return StoreResult.then(
                 owner(), owner -> candidates(owner).map(result -> result.map(keys -> new Contents(owner, keys))));

@@ -5,6 +5,7 @@ import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.RemoteLogCodec;
+import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.model.PartitionId;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -112,14 +113,9 @@ public final class CutCodec {
         });
     }
 
-    public static void write(PartitionId partition, FieldWriter out) {
-        out.uuid(partition.topicId());
-        out.count(partition.index());
-    }
-
     public static <V> void writeByPartition(Map<PartitionId, V> values, Consumer<V> writer, FieldWriter out) {
         out.list(values.entrySet(), entry -> {
-            write(entry.getKey(), out);
+            ValueCodecs.write(entry.getKey(), out);
             writer.accept(entry.getValue());
         });
     }
@@ -137,13 +133,9 @@ public final class CutCodec {
         return in.optional(() -> new LastDelivery(in.longNumber(), in.number(), in.longNumber()));
     }
 
-    public static PartitionId partition(FieldReader in) {
-        return new PartitionId(in.uuid(), in.unsignedNumber());
-    }
-
     public static <V> Map<PartitionId, V> byPartition(FieldReader in, Supplier<V> reader) {
         var values = new LinkedHashMap<PartitionId, V>();
-        for (int left = in.count(); left > 0; left--) values.put(partition(in), reader.get());
+        for (int left = in.count(); left > 0; left--) values.put(ValueCodecs.partitionId(in), reader.get());
         return values;
     }
 }
