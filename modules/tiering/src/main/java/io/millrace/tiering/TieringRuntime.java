@@ -1,6 +1,7 @@
 package io.millrace.tiering;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
@@ -16,6 +17,7 @@ import io.millrace.tiering.backup.Backups;
 import io.millrace.tiering.lead.DeletedTopics;
 import io.millrace.tiering.lead.ShardTiering;
 import io.millrace.tiering.report.StorageQueries;
+import java.time.Duration;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
@@ -27,6 +29,9 @@ public final class TieringRuntime {
     /// @param generation the number of the recovery that has made the quorum; 0 for the original quorum
     public record Setup(ObjectStore store, TieringConfig config, int generation) {}
 
+    /// An unfinished restore of a topic stops deletions too. After this time it counts as a hold.
+    private static final long MAX_RESTORE_MS = Duration.ofHours(6).toMillis();
+
     private final MeteredStore store;
     private final StoreCheck check;
     private final Holds holds = new Holds();
@@ -35,6 +40,9 @@ public final class TieringRuntime {
     private final Backups backups;
     private final PerShard<ShardTiering> partitions;
     private final DeletedTopics deletedTopics;
+
+    /// For how long a topic has been reserved. Written by the first loop, read by the thread that collects metrics.
+    private volatile long restoreTicks;
 
     /// Nothing is sent to the store before the first metadata arrives.
     ///
@@ -78,7 +86,7 @@ public final class TieringRuntime {
         metrics.gauge(
                 "millrace_object_store_holds",
                 "Differences between the metadata and the object store that stop all deletion there",
-                holds::count);
+                () -> holds.count() + (restoreTicks * first.config().tick().toMillis() > MAX_RESTORE_MS ? 1 : 0));
         metrics.gauge(
                 "millrace_object_store_usable",
                 "Whether the object store passes its checks and accepts writes: 0 or 1",
@@ -110,6 +118,8 @@ public final class TieringRuntime {
         first.loop().schedule(first.config().tick().toNanos(), () -> {
             scheduleTick();
             backups.tick();
+            long ticks = restoreTicks;
+            restoreTicks = ReservedTopics.findAny(first.image()).isEmpty() ? 0 : ticks + 1;
             if (backups.isResponsible() && !first.config().isReadOnly()) deletedTopics.tick();
         });
     }

@@ -4,6 +4,7 @@ import io.millrace.config.ConfigValues;
 import io.millrace.json.Json;
 import io.millrace.model.Clock;
 import io.millrace.model.PartitionId;
+import io.millrace.node.startup.AccessControlCheck;
 import io.millrace.node.startup.StartupException;
 import java.util.ArrayList;
 
@@ -20,7 +21,9 @@ public final class DryRun {
     public static DryRun of(ConfigValues settings, RestoreOptions options, Clock clock, Pause pause)
             throws StartupException, InterruptedException {
         try (var source = BackupSource.open(settings, clock, pause)) {
-            return new DryRun(Restore.plan(source, source.find(options.atMs()), settings));
+            var found = source.find(options.atMs());
+            AccessControlCheck.check(settings, found.backup().image());
+            return new DryRun(Restore.plan(source, found, settings));
         }
     }
 

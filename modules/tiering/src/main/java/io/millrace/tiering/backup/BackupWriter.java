@@ -86,7 +86,7 @@ final class BackupWriter {
             }
             return StoreResult.then(
                     previous(candidates),
-                    previous -> collect(previous, wallMs).flatMap(backup -> write(backup, candidates)));
+                    previous -> StoreResult.then(collect(previous, wallMs), backup -> write(backup, candidates)));
         });
     }
 
@@ -112,7 +112,7 @@ final class BackupWriter {
     }
 
     /// The image is taken after groups and schemas, so that it has the topics of all offsets, and the latest uploads.
-    private Promise<Backup> collect(Backup previous, long wallMs) {
+    private Promise<StoreResult<Backup>> collect(Backup previous, long wallMs) {
         var stale = new ArrayList<String>();
         var schemas = schemaLog.read(previous.schemas());
         var collected = GroupCollection.collect(cluster, previous.groups())
@@ -134,8 +134,8 @@ final class BackupWriter {
                 }));
         var completed = collected.flatMap(backup -> backup.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS)
                 ? new HistoryCollection(cluster, config, previous, backup, stale)
-                        .run(nodeId, isUrgent, stored.delayLogs(), schemaLog.reads())
-                : Promise.completed(backup));
+                        .run(nodeId, isUrgent, stored, schemaLog.reads())
+                : Promise.completed(StoreResult.of(backup)));
         completed.thenAccept(_ -> reportStale(stale));
         return completed;
     }

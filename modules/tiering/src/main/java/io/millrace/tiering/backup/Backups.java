@@ -242,6 +242,7 @@ public final class Backups {
                     if (!isFailing) LOG.warn("{} fails: {}", work, failure.message());
                 }
             }
+            if (!access.holds().isCurrent()) compare();
             isFailing = result instanceof StoreResult.Failed<StoreClock>;
             return result;
         });

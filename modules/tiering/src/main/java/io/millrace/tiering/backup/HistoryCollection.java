@@ -56,18 +56,33 @@ final class HistoryCollection {
     }
 
     /// @param isUrgent see [CutComparison#extend]
-    Promise<Backup> run(int nodeId, boolean isUrgent, DelayLogStore store, LeaderReads reads) {
-        return new CutCollection(cluster, backup.image(), backup.wallMs(), nodeId)
-                .run(sampleRequest())
-                .flatMap(cut -> {
-                    var cuts = CutComparison.extend(baseline(cut), cut, backup.image(), config, isUrgent);
-                    var rollback = Rollback.of(cuts, backup.image());
-                    var timelines = timelines(cut, rollback);
-                    return copyDelayLogs(cut, deliveredMs(timelines, rollback), store, reads)
-                            .map(copies -> backup.withOffsets(offsetsAt(cut))
-                                    .withRecent(new RecentHistory(
-                                            cuts, timelines, copies, Map.of(), List.copyOf(staleParts))));
-                });
+    Promise<StoreResult<Backup>> run(int nodeId, boolean isUrgent, StoredBackups stored, LeaderReads reads) {
+        // with thousands of producers, comparing takes too long for an event loop
+        var fileThread = stored.fileThread();
+        var compared = StoreResult.then(
+                fileThread.run(() -> StoreResult.of(sampleRequest())),
+                request -> new CutCollection(cluster, backup.image(), backup.wallMs(), nodeId)
+                        .run(request)
+                        .flatMap(cut -> fileThread.run(() -> StoreResult.of(compare(cut, isUrgent)))));
+        return StoreResult.then(
+                compared,
+                found -> copyDelayLogs(
+                                found.cut(),
+                                deliveredMs(found.timelines(), found.rollback()),
+                                stored.delayLogs(),
+                                reads)
+                        .map(copies -> StoreResult.of(backup.withOffsets(offsetsAt(found.cut()))
+                                .withRecent(new RecentHistory(
+                                        found.cuts(), found.timelines(), copies, Map.of(), List.copyOf(staleParts))))));
+    }
+
+    private record Comparison(
+            Cut cut, CutHistory cuts, Rollback rollback, Map<PartitionId, OffsetTimeline> timelines) {}
+
+    private Comparison compare(Cut cut, boolean isUrgent) {
+        var cuts = CutComparison.extend(baseline(cut), cut, backup.image(), config, isUrgent);
+        var rollback = Rollback.of(cuts, backup.image());
+        return new Comparison(cut, cuts, rollback, timelines(cut, rollback));
     }
 
     private CutRequest.Sample sampleRequest() {

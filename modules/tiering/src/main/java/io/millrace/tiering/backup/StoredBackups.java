@@ -75,6 +75,10 @@ public final class StoredBackups {
         return StoreResult.then(owner(), owner -> list().map(listed -> listed.map(all -> new Contents(owner, all))));
     }
 
+    FileThread fileThread() {
+        return fileThread;
+    }
+
     DelayLogStore delayLogs() {
         return new DelayLogStore(store, loop);
     }

@@ -1,5 +1,6 @@
 package io.millrace.tiering.format;
 
+import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.model.OffsetRange;
 import java.util.ArrayList;
@@ -19,8 +20,19 @@ public record RemoteObject(ObjectId id, OffsetRange offsets, Times times, boolea
     /// @param purgeMs       when the next tombstone or marker expires; [ManifestSummary#NEVER] for none
     public record Times(long firstAppendMs, long lastAppendMs, long purgeMs) {}
 
+    private static final Times GAP_TIMES = new Times(0, 0, ManifestSummary.NEVER);
+
     public RemoteObject {
         chunks = List.copyOf(chunks);
+    }
+
+    /// Offsets whose records were given up. Readers skip them.
+    public static RemoteObject gap(ObjectId id, OffsetRange offsets) {
+        return new RemoteObject(id, offsets, GAP_TIMES, false, List.of());
+    }
+
+    public boolean isGap() {
+        return chunks.isEmpty() && times.equals(GAP_TIMES);
     }
 
     /// The size of its batches.

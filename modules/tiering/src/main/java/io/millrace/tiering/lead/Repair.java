@@ -1,7 +1,6 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.log.EpochHistory;
-import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
@@ -19,8 +18,6 @@ import java.util.List;
 /// A new manifest for a partition whose objects are missing. It begins with what the store still has, and continues
 /// with a new upload from the leader's disk. Consumers skip the offsets that neither has, as after a compaction.
 final class Repair {
-
-    private static final RemoteObject.Times GAP_TIMES = new RemoteObject.Times(0, 0, ManifestSummary.NEVER);
 
     private final Leadership leadership;
     private final long localStart;
@@ -48,7 +45,7 @@ final class Repair {
             var candidates = contents.map(StoredObjects.Contents::objects).orElse(List.of());
             return StoreResult.then(stored.list(), listed -> stored.missing(candidates, listed))
                     .map(result -> result.map(missing -> repair.keep(candidates.stream()
-                            .filter(object -> !missing.contains(object.id()))
+                            .filter(object -> !object.isGap() && !missing.contains(object.id()))
                             .toList())));
         });
     }
@@ -69,8 +66,7 @@ final class Repair {
 
     private void skipTo(long offset) {
         if (offset <= endOffset) return;
-        objects.add(new RemoteObject(
-                leadership.ids().next(), new OffsetRange(endOffset, offset), GAP_TIMES, false, List.of()));
+        objects.add(RemoteObject.gap(leadership.ids().next(), new OffsetRange(endOffset, offset)));
         lostOffsets += offset - endOffset;
         endOffset = offset;
     }

@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Finds out what the store really has of one partition, so it uses no cache. Belongs to the thread of `loop`.
@@ -60,9 +62,27 @@ public record StoredObjects(ObjectStore store, Executor loop, PartitionId partit
 
     /// Empty if the manifest or one of its pages is missing or corrupt.
     public Promise<StoreResult<Optional<Contents>>> contents(ObjectRef ref) {
+        return contents(ref, this::objects);
+    }
+
+    /// Like [#contents], but a page that cannot be read becomes a gap with the id of that page.
+    public Promise<StoreResult<Optional<Contents>>> salvage(ObjectRef ref, Consumer<ObjectId> lostPages) {
+        return contents(
+                ref,
+                page -> Steps.find(() -> objects(page))
+                        .map(result -> result.map(found -> found.orElseGet(() -> {
+                            var id = ((Page.Stored) page).ref().id();
+                            lostPages.accept(id);
+                            return List.of(RemoteObject.gap(id, page.totals().offsets()));
+                        }))));
+    }
+
+    private Promise<StoreResult<Optional<Contents>>> contents(
+            ObjectRef ref, Function<Page, Promise<StoreResult<List<RemoteObject>>>> objectsOf) {
         return Steps.find(() -> StoreResult.then(manifest(ref), manifest -> {
             var objects = new ArrayList<RemoteObject>();
-            return Steps.forEach(manifest.pages(), page -> objects(page).map(result -> result.map(objects::addAll)))
+            return Steps.forEach(
+                            manifest.pages(), page -> objectsOf.apply(page).map(result -> result.map(objects::addAll)))
                     .map(result -> result.map(_ -> new Contents(ref, manifest, objects)));
         }));
     }

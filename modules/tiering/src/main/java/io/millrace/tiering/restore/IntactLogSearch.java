@@ -15,8 +15,10 @@ import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.read.Adoption;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +77,7 @@ public final class IntactLogSearch {
 
     private Promise<StoreResult<Boolean>> search(String clusterId, boolean mayRepair) {
         return StoreResult.then(consider(named.manifest()), _ -> {
-            if (isComplete()) return Steps.done();
+            if (isComplete() && Objects.requireNonNull(best).missing().isEmpty()) return Steps.done();
             if (best == null)
                 log.warn("its manifest cannot be read: there is no object %s, or it is corrupt".formatted(namedKey()));
             else namedManifest = best.contents().manifest();
@@ -111,13 +113,15 @@ public final class IntactLogSearch {
     }
 
     private Promise<StoreResult<Boolean>> consider(ObjectRef manifest) {
-        return StoreResult.then(stored.contents(manifest), found -> {
+        var missing = new HashSet<ObjectId>();
+        return StoreResult.then(stored.salvage(manifest, missing::add), found -> {
             if (found.isEmpty()
                     || !(manifest.equals(named.manifest())
                             || hasSameHistory(found.get().manifest()))) return Steps.done();
             var objects = wantedObjects(found.get());
             return stored.missing(objects, listed)
-                    .map(result -> result.map(missing -> {
+                    .map(result -> result.map(absent -> {
+                        missing.addAll(absent);
                         long offsets = objects.stream()
                                 .filter(object -> !missing.contains(object.id()))
                                 .mapToLong(this::wantedOffsets)
@@ -167,13 +171,15 @@ public final class IntactLogSearch {
                 log.warn("the backup names the offsets %d to %d, but objects are missing in the store"
                         .formatted(wanted.first(), wanted.end() - 1));
         }
-        for (var object : objects)
-            if (missing.contains(object.id()))
-                log.warn("the offsets %d to %d cannot be read until %s is put back"
-                        .formatted(
-                                object.offsets().first(),
-                                object.offsets().end() - 1,
-                                stored.key(object.id(), ObjectKeys.Kind.LOG)));
+        for (var object : objects) if (missing.contains(object.id())) warnOf(object);
         return true;
+    }
+
+    private void warnOf(RemoteObject missing) {
+        var fate = missing.isGap()
+                ? "are left out, because %s is missing".formatted(stored.key(missing.id(), ObjectKeys.Kind.PAGE))
+                : "cannot be read until %s is put back".formatted(stored.key(missing.id(), ObjectKeys.Kind.LOG));
+        log.warn("the offsets %d to %d %s"
+                .formatted(missing.offsets().first(), missing.offsets().end() - 1, fate));
     }
 }

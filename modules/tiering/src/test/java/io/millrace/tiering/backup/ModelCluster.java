@@ -122,9 +122,8 @@ final class ModelCluster implements ClusterClient {
     void backUp() {
         var groups = GroupCollection.collect(this, backup.groups()).value().groups();
         var next = new Backup(image(), backup.wallMs() + TICK_MS, TICK_MS, groups, SchemaRecords.NONE, null);
-        backup = new HistoryCollection(this, CONFIG, backup, next, new ArrayList<>())
-                .run(1, isUrgent, store.backups().delayLogs(), new LeaderReads(this, FileThread.CALLER))
-                .value();
+        backup = valueOf(new HistoryCollection(this, CONFIG, backup, next, new ArrayList<>())
+                .run(1, isUrgent, store.backups(), new LeaderReads(this, FileThread.CALLER)));
     }
 
     /// Restores the last backup, as if for the first time.

@@ -145,10 +145,21 @@ final class Life {
                                 .allMatch(node -> ask(node, new StorageQuery.Discard(topic.name(), isDryRun, true))));
     }
 
-    private boolean ask(int node, StorageQuery query) {
+    private boolean ask(int node, StorageQuery.Discard query) {
         var outcome = timeline.await(admin.storage(node, query));
         trace(query.toString(), outcome);
+        if (outcome.found() instanceof StorageAnswer.Discarded discarded && discarded.missing() > 0)
+            giveUp(query.topic());
         return outcome.isOk();
+    }
+
+    /// The operator accepts the loss of uploaded records. The answer does not say which.
+    private void giveUp(String topic) {
+        var image = site.image();
+        var id = image.topic(topic).orElseThrow().id();
+        image.remoteLogs()
+                .ofTopic(id)
+                .forEach((index, log) -> checker.onRecordsDeleted(new PartitionId(id, index), log.endOffset()));
     }
 
     /// What `millrace storage status` says about the first node.
