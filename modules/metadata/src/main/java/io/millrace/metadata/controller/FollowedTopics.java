@@ -4,6 +4,7 @@ import io.millrace.config.TopicSettings;
 import io.millrace.metadata.controller.ReplicaPlacement.Placed;
 import io.millrace.metadata.controller.StoreCommand.FollowTopics;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
@@ -36,7 +37,8 @@ import org.apache.kafka.common.Uuid;
 /// Decides how a read-only cluster follows the topics in the backups of another cluster, the source: their
 /// partitions, remote logs, settings and views. Replicas and leaders are its own.
 ///
-/// A topic that was deleted here does not come back. A topic or view whose name is in use here is not followed.
+/// A topic that was deleted here does not come back, unlike a topic that the source has deleted and restored.
+/// A topic or view whose name is in use here is not followed.
 ///
 /// Invariants: a remote log never goes back, even if backups arrive out of order. Leader epochs are higher than
 /// those of the source, because consumers wait for a leader whose epoch is at least that of their last record.
@@ -58,12 +60,17 @@ public final class FollowedTopics {
 
     /// The commands after which `image` has the topics of `source`, in the order in which they must be sent.
     /// A name that a deletion frees may need a second round. Empty if nothing differs.
-    public static List<FollowTopics> commands(ClusterImage image, ClusterImage source) {
+    ///
+    /// @param wallMs when the backup was taken; an older backup than the last undoes no deletion
+    public static List<FollowTopics> commands(ClusterImage image, ClusterImage source, long wallMs) {
+        boolean isNewest = wallMs > image.remoteLogs().clock().backupWallMs();
         var commands = new ArrayList<FollowTopics>();
         var batch = new ArrayList<MetadataRecord>();
-        for (var id : image.remoteLogs().followed()) if (source.wasDeleted(id)) batch.add(new TopicTombstone(id));
+        for (var id : image.remoteLogs().followed())
+            if (source.wasDeleted(id) || (isNewest && isReplaced(image, source, id))) batch.add(new TopicTombstone(id));
         var trial = new FollowedTopics(image, source);
         for (var topic : byName(source)) {
+            if (!isNewest && image.wasDeleted(topic.id())) continue;
             trial.records.clear();
             trial.follow(topic);
             if (!trial.records.isEmpty()) describe(source, topic, batch);
@@ -73,6 +80,13 @@ public final class FollowedTopics {
         }
         if (!batch.isEmpty()) commands.add(new FollowTopics(batch));
         return commands;
+    }
+
+    /// A source that was restored to an earlier time has no tombstones of the topics that were created later.
+    private static boolean isReplaced(ClusterImage image, ClusterImage source, Uuid id) {
+        return image.level().includes(ClusterLevel.CONSISTENT_BACKUPS)
+                && source.topic(id).isEmpty()
+                && image.topic(id).flatMap(own -> source.topic(own.name())).isPresent();
     }
 
     /// The names of the topics and views of `source` that topics and views of this cluster hide.
@@ -127,7 +141,11 @@ public final class FollowedTopics {
     /// @param source has the topics of a [FollowTopics]
     static List<MetadataRecord> decide(ClusterImage image, ClusterImage source) {
         var records = new ArrayList<MetadataRecord>();
-        for (var id : image.remoteLogs().followed()) if (source.wasDeleted(id)) records.add(new TopicDeleted(id));
+        for (var id : image.remoteLogs().followed()) {
+            if (!source.wasDeleted(id)) continue;
+            records.add(new TopicDeleted(id));
+            if (image.level().includes(ClusterLevel.CONSISTENT_BACKUPS)) records.add(new TopicTombstone(id));
+        }
         var rules = new FollowedTopics(image.after(records, image.index()), source);
         byName(source).forEach(rules::follow);
         records.addAll(rules.records);
@@ -137,8 +155,8 @@ public final class FollowedTopics {
     private void follow(Topic topic) {
         var id = topic.id();
         boolean exists = image.remoteLogs().followed().contains(id);
-        if (!exists
-                && (image.wasDeleted(id) || image.readableTopic(topic.name()).isPresent())) return;
+        boolean wasDeletedHere = image.wasDeleted(id) && !image.wasDeletedBySource(id);
+        if (!exists && (wasDeletedHere || image.readableTopic(topic.name()).isPresent())) return;
         var own = image.topic(id).map(Topic::partitions).orElse(List.of());
         int missing = Math.max(0, topic.partitions().size() - own.size());
         List<PartitionState> added = List.of();

@@ -93,6 +93,8 @@ public final class RestoredMetadata {
             case LinkRecord link when !(link instanceof SharedProducerIdsUsed) -> Optional.empty();
             // the owner of the store completes the restore of a topic, and this cluster follows it
             case BackupAwaited _ when isReadOnly -> Optional.empty();
+            // a restore of the source may bring these topics back
+            case MetadataRecord.TopicTombstone _ when isReadOnly -> Optional.empty();
             case ConfigSet setting when !isRestored(setting) -> Optional.empty();
             default -> Optional.of(record);
         };

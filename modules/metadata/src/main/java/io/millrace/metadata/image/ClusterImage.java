@@ -211,7 +211,13 @@ public final class ClusterImage {
 
     /// Whether a topic with this id was deleted; only the last 10,000 deleted ids are kept.
     public boolean wasDeleted(Uuid id) {
-        return topics.deletedIds().contains(id);
+        return topic(id).isEmpty() && topics.deletedIds().contains(id);
+    }
+
+    /// Whether a read-only cluster has deleted a topic only because its source had, so that the topic may come back.
+    /// Each such deletion leaves two tombstones: this cluster's and the source's.
+    public boolean wasDeletedBySource(Uuid id) {
+        return wasDeleted(id) && Collections.frequency(topics.deletedIds(), id) % 2 == 0;
     }
 
     /// Whether [#wasDeleted] is true for every topic that was ever deleted.

@@ -230,8 +230,10 @@ final class ClusterImageBuilder {
     }
 
     private void createTopic(Uuid id, String name) {
+        // for the second tombstone, see ClusterImage.wasDeletedBySource
+        boolean isGoneForGood = deletedTopics.containsKey(id) && Collections.frequency(deletedIds, id) % 2 == 1;
         check(
-                existingTopic(id).isEmpty() && !changedTopics.containsKey(id) && !deletedTopics.containsKey(id),
+                existingTopic(id).isEmpty() && !changedTopics.containsKey(id) && !isGoneForGood,
                 "topic id " + id + " is already in use");
         checkNewName(name);
         createdNames.put(name, id);

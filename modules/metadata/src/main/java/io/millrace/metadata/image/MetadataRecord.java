@@ -53,8 +53,8 @@ public sealed interface MetadataRecord {
     /// A topic was deleted with its partitions and settings.
     record TopicDeleted(Uuid topic) implements MetadataRecord {}
 
-    /// The id of a topic that was deleted earlier. Only in snapshots, which do not contain the [TopicDeleted]
-    /// record.
+    /// The id of a topic that was deleted earlier: in snapshots, which do not contain the [TopicDeleted] records, and
+    /// for [ClusterImage#wasDeletedBySource].
     record TopicTombstone(Uuid topic) implements MetadataRecord {}
 
     /// A view of a topic was created.

@@ -1,11 +1,13 @@
 package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.ManifestSummary;
+import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.RemoteLogSet;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
@@ -21,6 +23,7 @@ import io.millrace.metadata.image.TopicView;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.filter.HeaderFilter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,8 +43,12 @@ class FollowedTopicsTest {
     }
 
     private void follow(ClusterImage backup) {
+        follow(backup, 0);
+    }
+
+    private void follow(ClusterImage backup, long wallMs) {
         for (int round = 0; round < 2; round++)
-            FollowedTopics.commands(follower.image(), backup).forEach(follower::execute);
+            FollowedTopics.commands(follower.image(), backup, wallMs).forEach(follower::execute);
     }
 
     private void upload(PartitionId partition, long version, long start, long end) {
@@ -80,7 +87,7 @@ class FollowedTopicsTest {
         assertEquals(2, image.topic("orders").orElseThrow().partitions().size());
         assertEquals(Map.of("retention.ms", "5"), image.config(ConfigResource.topic("orders")));
         assertEquals(source.image().remoteLogs().of(ORDERS), image.remoteLogs().of(ORDERS));
-        assertEquals(List.of(), FollowedTopics.commands(image, source.image()));
+        assertEquals(List.of(), FollowedTopics.commands(image, source.image(), 0));
         assertEquals(image.hash(), ClusterImage.EMPTY.after(image.records(), 0).hash());
     }
 
@@ -128,6 +135,55 @@ class FollowedTopicsTest {
 
         assertEquals(id, follower.image().topic("orders").orElseThrow().id());
         assertEquals(Set.of(id), follower.image().remoteLogs().followed());
+    }
+
+    @Test
+    void aTopicThatTheSourceGetsBackReturnsUntilItIsDeletedHere() {
+        var early = source.image();
+        var successor = new Uuid(8, 8);
+        source.apply(List.of(
+                new TopicDeleted(ORDERS.topicId()),
+                new TopicCreated(successor, "orders"),
+                new PartitionCreated(successor, 0, PartitionState.ofReplicas(List.of(2)))));
+        follow(source.image());
+        follow(early);
+        assertEquals(Set.of(successor), follower.image().remoteLogs().followed());
+
+        follow(early, 1);
+        assertEquals(Set.of(ORDERS.topicId()), follower.image().remoteLogs().followed());
+        assertFalse(follower.image().wasDeleted(ORDERS.topicId()));
+
+        follower.apply(List.of(new TopicDeleted(ORDERS.topicId())));
+        follow(early, 2);
+        assertEquals(Set.of(), follower.image().remoteLogs().followed());
+    }
+
+    @Test
+    void aDeletionAndItsReversalCanBeReplayedAtOnce() {
+        upload(ORDERS, 1, 0, 10);
+        var early = source.image();
+        follow(early);
+        var before = follower.image();
+        source.apply(List.of(new TopicDeleted(ORDERS.topicId())));
+        var log = new ArrayList<MetadataRecord>();
+        for (var backup : List.of(source.image(), early)) {
+            var records = FollowedTopics.decide(follower.image(), backup);
+            follower.apply(records);
+            log.addAll(records);
+        }
+
+        assertEquals(follower.image().records(), before.after(log, 0).records());
+    }
+
+    @Test
+    void aDeletionFromBeforeTheFollowerCanBeUndone() {
+        var early = source.image();
+        source.apply(List.of(new TopicDeleted(ORDERS.topicId())));
+        var late = RestoredMetadataTest.restore(source.image(), true);
+
+        FollowedTopics.commands(late.image(), early, 1).forEach(late::execute);
+
+        assertTrue(late.image().topic("orders").isPresent());
     }
 
     @Test

@@ -71,7 +71,7 @@ class TopicRestoreRulesTest {
         var reader = RestoredMetadataTest.restore(cluster.image(), true);
         cluster.execute(FILL);
 
-        FollowedTopics.commands(reader.image(), cluster.image()).forEach(reader::execute);
+        FollowedTopics.commands(reader.image(), cluster.image(), 0).forEach(reader::execute);
 
         assertEquals(LOG, reader.image().remoteLogs().of(new PartitionId(ID, 0)));
         assertTrue(reader.state("orders").hasLeader());

@@ -3,7 +3,6 @@ package io.millrace.tiering.backup;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.FollowedTopics;
-import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
 import io.millrace.store.StoreFailure;
@@ -75,7 +74,7 @@ final class BackupFollower {
     /// that cannot be written now.
     private Promise<StoreResult<Boolean>> follow(Backup backup) {
         return followSchemas(backup.schemas())
-                .flatMap(_ -> StoreResult.then(followTopics(backup.image(), ROUNDS), _ -> {
+                .flatMap(_ -> StoreResult.then(followTopics(backup, ROUNDS), _ -> {
                     reportHidden(FollowedTopics.hiddenNames(cluster.image(), backup.image()));
                     return followSchemas(backup.schemas());
                 }));
@@ -94,10 +93,11 @@ final class BackupFollower {
                 }));
     }
 
-    private Promise<StoreResult<Boolean>> followTopics(ClusterImage source, int rounds) {
+    private Promise<StoreResult<Boolean>> followTopics(Backup source, int rounds) {
         var image = cluster.image();
         return StoreResult.then(
-                fileThread.run(() -> StoreResult.of(FollowedTopics.commands(image, source))), commands -> {
+                fileThread.run(() -> StoreResult.of(FollowedTopics.commands(image, source.image(), source.wallMs()))),
+                commands -> {
                     var done = Promise.completed(StoreResult.of(true));
                     for (var command : commands) done = StoreResult.then(done, _ -> send(command));
                     return commands.isEmpty() || rounds == 1
