@@ -14,14 +14,16 @@ import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.model.storage.UploadProgress;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.Hold;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.cut.Rollback;
+import io.millrace.tiering.read.StoredObjects;
 import io.millrace.wire.StorageField;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +48,7 @@ public final class ClusterFlush {
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(3);
 
     private static final int MAX_NAMED_PARTITIONS = 10;
+    private static final int MANIFESTS_AT_A_TIME = 16;
 
     /// A partition that is not flushed yet.
     private static final class Pending {
@@ -58,7 +61,7 @@ public final class ClusterFlush {
     private final ClusterClient cluster;
     private final Backups backups;
     private final Map<PartitionId, Pending> pending = new LinkedHashMap<>();
-    private final Set<PartitionId> wanted = new HashSet<>();
+    private final Set<PartitionId> wanted = new LinkedHashSet<>();
     private final List<String> notTiered = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
 
@@ -99,22 +102,26 @@ public final class ClusterFlush {
                             && access.nowNs() - startNs < uploadTime.toNanos(),
                     this::askLeaders);
         });
-        return StoreResult.then(uploaded, _ -> backUp(access.nowNs())).map(result -> {
-            reportPending();
-            switch (result) {
-                case StoreResult.Success<Long>(var wallMs) -> {
-                    backupWallMs = wallMs;
-                    var rolledBack = rolledBackTopics();
-                    if (!rolledBack.isEmpty())
-                        problems.add("a restore would lack the last transactions of " + String.join(", ", rolledBack));
-                    backups.staleParts()
-                            .forEach(part -> problems.add("the backup has the last known state of " + part));
-                }
-                case StoreResult.Failed<Long>(var failure) -> problems.add("no backup was taken: " + failure.message());
-            }
-            isDone = true;
-            return progress();
-        });
+        var backedUp = StoreResult.then(uploaded, _ -> backUp(access.nowNs()));
+        return StoreResult.then(backedUp, wallMs -> reportMissing().map(_ -> StoreResult.of(wallMs)))
+                .map(result -> {
+                    reportPending();
+                    switch (result) {
+                        case StoreResult.Success<Long>(var wallMs) -> {
+                            backupWallMs = wallMs;
+                            var rolledBack = rolledBackTopics();
+                            if (!rolledBack.isEmpty())
+                                problems.add("a restore would lack the last transactions of "
+                                        + String.join(", ", rolledBack));
+                            backups.staleParts()
+                                    .forEach(part -> problems.add("the backup has the last known state of " + part));
+                        }
+                        case StoreResult.Failed<Long>(var failure) ->
+                            problems.add("no backup was taken: " + failure.message());
+                    }
+                    isDone = true;
+                    return progress();
+                });
     }
 
     /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last
@@ -227,6 +234,44 @@ public final class ClusterFlush {
                                 || isLastAttempt
                         ? Promise.completed(result)
                         : access.after(PATIENCE_NS / 3).flatMap(_ -> backUp(firstAttemptNs)));
+    }
+
+    /// A backup that names missing objects cannot be restored. Leaders take a while to place their holds, so
+    /// manifests are read too, as many as time allows.
+    private Promise<Boolean> reportMissing() {
+        long startNs = access.nowNs();
+        var missing = new LinkedHashSet<PartitionId>();
+        var checked = StoreResult.then(
+                access.holds().refresh(access),
+                _ -> Steps.forEachConcurrently(
+                        List.copyOf(wanted),
+                        MANIFESTS_AT_A_TIME,
+                        id -> access.nowNs() - startNs >= PATIENCE_NS
+                                ? Steps.done()
+                                : hasManifest(id).map(result -> result.map(isThere -> isThere || missing.add(id)))));
+        return checked.map(result -> {
+            if (result instanceof StoreResult.Failed<Boolean>(var failure))
+                problems.add("the backup could not be checked: " + failure.message());
+            wanted.stream()
+                    .filter(id -> access.holds().has(Hold.Reason.MISSING, id))
+                    .forEach(missing::add);
+            if (!missing.isEmpty())
+                problems.add("a restore would lack records, because "
+                        + new Hold(Hold.Reason.MISSING, missing.getFirst()).describe(access.image())
+                        + (missing.size() > 1 ? ". Further such partitions: " + (missing.size() - 1) : ""));
+            return true;
+        });
+    }
+
+    /// Also true if the partition needs none, or has changed meanwhile.
+    private Promise<StoreResult<Boolean>> hasManifest(PartitionId id) {
+        var log = access.image().remoteLogs().of(id);
+        var named = log.objects();
+        if (named == null || !log.hasRecords()) return Steps.done();
+        var stored = new StoredObjects(access.store(), access.loop(), id);
+        return Steps.find(() -> stored.manifest(named.manifest()))
+                .map(result -> result.map(found -> found.isPresent()
+                        || !log.equals(access.image().remoteLogs().of(id))));
     }
 
     private void reportPending() {
