@@ -140,6 +140,14 @@ public final class AutoTopicCreator {
                 .map(refused -> refused.getOrDefault(topic, Errors.NONE));
     }
 
+    /// Like [#createInternal], for the topic of the schema registry.
+    public Promise<Errors> createSchemas(Shard caller) {
+        var settings = List.of(new ConfigEntry(TopicSettings.CLEANUP_POLICY.name(), "compact"));
+        var topic = new NewTopic(TopicNameRules.SCHEMAS, newTopicId(), 1, -1, List.of(), settings);
+        return createAll(caller, List.of(topic), new HashMap<>())
+                .map(refused -> refused.getOrDefault(topic.name(), Errors.NONE));
+    }
+
     /// Null if no coordinator stores its records in a topic of this name.
     private @Nullable NewTopic internalTopic(ClusterImage image, String name) {
         return switch (name) {

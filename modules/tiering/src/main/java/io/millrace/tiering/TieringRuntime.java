@@ -7,6 +7,7 @@ import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.request.AutoTopicCreator;
 import io.millrace.store.ObjectStore;
 import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.MeteredStore;
@@ -47,7 +48,8 @@ public final class TieringRuntime {
     /// Nothing is sent to the store before the first metadata arrives.
     ///
     /// @param idGenerator generates a new unique id on each call
-    public TieringRuntime(Setup setup, ShardContext context, Shards shards, Supplier<Uuid> idGenerator) {
+    public TieringRuntime(
+            Setup setup, ShardContext context, Shards shards, AutoTopicCreator topics, Supplier<Uuid> idGenerator) {
         this.store = new MeteredStore(setup.store(), context.metrics(), (key, result) -> check().onPut(key, result));
         var firstShard = shards.all().getFirst();
         this.check = new StoreCheck(store, setup.config(), setup.generation(), firstShard, context);
@@ -55,7 +57,7 @@ public final class TieringRuntime {
                 shards,
                 shard -> new StoreAccess(shard, context, store, check, holds, setup.config(), seed(idGenerator.get())));
         this.first = access.all().getFirst();
-        this.backups = new Backups(first, shards);
+        this.backups = new Backups(first, shards, topics);
         var shared = new ShardTiering.Shared(shards.all().size());
         this.partitions = new PerShard<>(shards, shard -> new ShardTiering(access.of(shard), shared));
         this.deletedTopics = new DeletedTopics(first);

@@ -28,6 +28,13 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -302,30 +309,93 @@ class BackupCommandsScenario {
         node.restart();
         cli(node.awaitReady(), 0, "topic create later --partitions 1");
         cli(node, 0, "produce later x");
+        int lostId = register(node, "long");
         flush(node);
         copy(folder.resolve("backups"), snapshot.resolve("backups"));
         cli(node, 0, "produce later y");
         cli(node, 0, "produce nameless z");
-        String prefix;
-        try (var admin = node.admin()) {
-            var id = TestTopics.getValue(
-                            get(admin.describeTopics(List.of("nameless")).allTopicNames()), "nameless")
-                    .topicId();
-            prefix = "topics/%016x%016x".formatted(id.getMostSignificantBits(), id.getLeastSignificantBits());
-        }
+        var prefix = prefixOf(node, "nameless");
         stop(nodes);
         copy(snapshot.resolve("backups"), folder.resolve("backups"));
         copy(snapshot.resolve("data"), node.dataDir());
         node.restart();
 
         assertHas("is newer than this cluster", cli(node.awaitReady(), 1, "storage flush"));
-        cli(node, 0, "topic restore later --as adopted");
+        assertHas("lacks 1 of the schemas", cli(node, 0, "topic restore later --as adopted --json"));
+        assertTrue(register(node, "string") > lostId);
         cli(node, 0, "topic restore " + prefix + " --unadopted --as found");
         cli(node, 0, "storage discard --yes");
         flush(node);
 
         assertEquals(List.of("x", "y"), node.values("adopted"));
         assertEquals(List.of("z"), node.values("found"));
+    }
+
+    @Test
+    void unadoptedRecordsComeWithTheStartAndTheDelayedRecordsOfTheirHistory() throws Exception {
+        var old = startCluster(1);
+        var early = flush(old);
+        cli(old, 0, "topic delete-records orders --before 1 --yes");
+        cli(old, 0, "produce orders c");
+        flush(old);
+        cli(old, 0, "config set delivery.delay=on --topic orders");
+        cli(old, 0, "produce orders late --header deliver-after=1h");
+        stop(nodes);
+        var node = start("--restore-from", url, "--take-over", owner(), "--at", early)
+                .awaitReady();
+        flush(node);
+
+        cli(node, 0, "topic restore orders --unadopted --as other");
+
+        assertEquals(List.of("b", "c"), node.values("other"));
+        assertHas("late", cli(node, 0, "topic delayed list other"));
+    }
+
+    @Test
+    void theFolderOfATopicNeedsTheRightsOfItsName() throws Exception {
+        settings.put("super.users", "User:admin");
+        settings.put("allow.everyone.if.no.acl.found", "true");
+        var node = startCluster(1);
+        flush(node);
+        var restore = "topic restore " + prefixOf(node, "orders");
+        cli(node, 0, restore + " --as allowed");
+        cli(node, 0, "topic delete orders --yes");
+        try (var admin = node.admin()) {
+            get(admin.createAcls(List.of(new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+                            new AccessControlEntry("User:*", "*", AclOperation.READ, AclPermissionType.DENY))))
+                    .all());
+        }
+        flush(node);
+
+        for (var options : List.of(" --as mine", " --as mine --unadopted"))
+            assertHas(
+                    "needs the right to read",
+                    CliRun.at(node.bootstrap(), new byte[0], (restore + options).split(" ", -1))
+                            .err());
+    }
+
+    @Test
+    void aFlushFailsIfItsBackupNamesMissingObjects() throws Exception {
+        var node = startCluster(1);
+        flush(node);
+        TempDirectories.delete(folder.resolve("topics"));
+
+        assertHas("objects of orders-0 are missing", cli(node, 1, "storage flush"));
+    }
+
+    private static String prefixOf(StoreNode node, String topic) {
+        try (var admin = node.admin()) {
+            var id = TestTopics.getValue(
+                            get(admin.describeTopics(List.of(topic)).allTopicNames()), topic)
+                    .topicId();
+            return "topics/%016x%016x".formatted(id.getMostSignificantBits(), id.getLeastSignificantBits());
+        }
+    }
+
+    private static int register(StoreNode node, String type) throws IOException {
+        return SchemaRequests.id(
+                SchemaRequests.register(node.httpUri("/subjects/" + type + "/versions"), '"' + type + '"'));
     }
 
     private static void copy(Path source, Path target) throws IOException {

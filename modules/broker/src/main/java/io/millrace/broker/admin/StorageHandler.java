@@ -54,7 +54,9 @@ public final class StorageHandler
             return Promise.completed(new StorageAnswer.Failed(Errors.INVALID_REQUEST, String.valueOf(e.getMessage())));
         }
         var refusal = checkRights(context.access(), query);
-        return refusal.isPresent() ? Promise.completed(refusal.get()) : queries.answer(context.shard(), query);
+        return refusal.isPresent()
+                ? Promise.completed(refusal.get())
+                : queries.answer(context.shard(), query, context.access());
     }
 
     private static Optional<StorageAnswer> checkRights(Access access, StorageQuery query) {

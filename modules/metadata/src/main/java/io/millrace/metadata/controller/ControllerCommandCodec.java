@@ -218,6 +218,12 @@ public final class ControllerCommandCodec {
                 out.number(clockMs);
                 yield 47;
             }
+            case StoreCommand.SkipIds(int node, long nextProducerId, long wallMs) -> {
+                out.number(node);
+                out.number(nextProducerId);
+                out.number(wallMs);
+                yield 72;
+            }
             case LinkCommand link -> LinkCommandCodec.write(link, out);
             case DeleteTopics(var topics) -> {
                 out.list(topics, topic -> CommandValueCodecs.write(topic, out));
@@ -382,6 +388,7 @@ public final class ControllerCommandCodec {
             case 43 -> new AdvanceStoreClock(RemoteLogCodec.clock(in));
             case 70 -> new TopicCommand.ReserveTopic(createTopics(in));
             case 71 -> new TopicCommand.FillTopic(in.uuid(), MetadataRecordCodec.decode(in.bytes()));
+            case 72 -> new StoreCommand.SkipIds(in.number(), in.longNumber(), in.longNumber());
             case 44 -> new StoreCommand.CompleteRestore();
             case 45 -> new StoreCommand.FollowTopics(MetadataRecordCodec.decode(in.bytes()));
             case 46 -> new StoreCommand.AdoptTopics(MetadataRecordCodec.decode(in.bytes()));

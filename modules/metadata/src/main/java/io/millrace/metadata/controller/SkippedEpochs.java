@@ -8,6 +8,7 @@ import io.millrace.metadata.image.MetadataRecord.ProducerIdsAllocated;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,9 @@ public final class SkippedEpochs {
 
     static final int MIN_EPOCH_GAP = 100;
     private static final int PRODUCER_IDS_PER_TERM = 1_000;
+
+    /// More than a cluster allocates between two backups.
+    private static final int PRODUCER_IDS_AFTER_BACKUP = 1_000_000;
 
     /// 2026-01-01 on the wall clock.
     private static final long ORIGIN_MS = 1_767_225_600_000L;
@@ -50,6 +54,22 @@ public final class SkippedEpochs {
         long nextId = image.after(records, image.index()).properties().nextProducerId();
         records.add(new ProducerIdsAllocated(node, nextId + (term - lastTerm) * PRODUCER_IDS_PER_TERM));
         records.addAll(new LeaderAndIsrRules(image).applyToAll((_, state) -> skip(state, Math.toIntExact(term))));
+        return records;
+    }
+
+    /// Skips the producer ids that the cluster of a newer backup may have used, and the epochs of `_schemas`, which
+    /// makes the registry skip schema ids.
+    static List<MetadataRecord> afterNewerBackup(ClusterImage image, StoreCommand.SkipIds command) {
+        var records = new ArrayList<>(
+                ClusterRules.allocateProducerIds(image, new AllocateProducerIds(command.node()), command.wallMs())
+                        .records());
+        long nextId = image.after(records, image.index()).properties().nextProducerId();
+        records.add(new ProducerIdsAllocated(
+                command.node(), Math.max(nextId, command.nextProducerId()) + PRODUCER_IDS_AFTER_BACKUP));
+        int minEpoch = Math.max(RecoveredMetadata.EPOCH_GAP, clockSeconds(command.wallMs()));
+        image.topic(TopicNameRules.SCHEMAS)
+                .ifPresent(topic -> records.add(new MetadataRecord.PartitionChanged(
+                        topic.id(), 0, skip(topic.partitions().getFirst(), minEpoch))));
         return records;
     }
 

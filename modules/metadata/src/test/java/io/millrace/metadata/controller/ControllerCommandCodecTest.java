@@ -242,6 +242,7 @@ class ControllerCommandCodecTest {
             new ReportScannedDeadLetters(ID, 3, List.of("orders")),
             new StoreCommand.AdvanceStoreClock(new StoreClock(3, 2, 1)),
             new StoreCommand.CompleteRestore(),
+            new StoreCommand.SkipIds(1, 2, 3),
             new StoreCommand.AdoptTopics(List.of(new MetadataRecord.TopicTombstone(ID))),
             new StoreCommand.CompleteRecovery(7),
             new TopicCommand.ReserveTopic(

@@ -34,6 +34,17 @@ class SkippedEpochsTest {
     }
 
     @Test
+    void theIdsOfANewerBackupAreSkipped() {
+        lost.create("_schemas", 2);
+        long used = lost.image().properties().nextProducerId() + 5_000_000;
+
+        lost.execute(new StoreCommand.SkipIds(2, used, 0));
+
+        assertTrue(lost.image().properties().nextProducerId() > used);
+        assertTrue(lost.state("_schemas").leaderEpoch() >= RecoveredMetadata.EPOCH_GAP);
+    }
+
+    @Test
     void noEpochOrProducerIdIsUsedAgain() {
         var skipped = skippedAt(common.index() + 1);
         var state = skipped.topic("orders").orElseThrow().partitions().getFirst();

@@ -123,16 +123,12 @@ public record BrokerRuntime(
         var shares = new ShareCoordinator(context, shards, config.shares());
         var delays = new DelayRuntime(context, shards, quorum, configs, config.idGenerator());
         shards.setExtensions(List.of(PartitionViews.factory(context, shards), delays.extensionFactory()));
+        var topics = new AutoTopicCreator(quorum, shards, configs, config.idGenerator());
         var tiering = config.tiering() == null
                 ? null
-                : new TieringRuntime(config.tiering(), context, shards, config.idGenerator());
+                : new TieringRuntime(config.tiering(), context, shards, topics, config.idGenerator());
         var groups = new GroupCoordinator(context, shards, config.groups(), shares.stateStore());
-        var links = new LinkRuntime(
-                context,
-                shards,
-                quorum,
-                new AutoTopicCreator(quorum, shards, configs, config.idGenerator()),
-                config.linkSources());
+        var links = new LinkRuntime(context, shards, quorum, topics, config.linkSources());
         var apis = new ApiTable(new BrokerContext(
                 context,
                 shards,

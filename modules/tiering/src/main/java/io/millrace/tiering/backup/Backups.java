@@ -5,9 +5,11 @@ import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.StoreCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.StoreClock;
+import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shards;
+import io.millrace.request.AutoTopicCreator;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
@@ -39,6 +41,7 @@ public final class Backups {
     private final StoreAccess access;
     private final ClusterClient cluster;
     private final SchemaLog schemaLog;
+    private final AutoTopicCreator topics;
     private final BackupWriter writer;
     private final BackupFollower follower;
     private final BackupAdoption adoption;
@@ -60,11 +63,12 @@ public final class Backups {
     private volatile long backupWallMs;
 
     /// @param access of the first loop
-    public Backups(StoreAccess access, Shards shards) {
+    public Backups(StoreAccess access, Shards shards, AutoTopicCreator topics) {
         var context = access.context();
         var stored = new StoredBackups(access.store(), access.loop(), access::onFileThread);
         var permissions = new BackupWriter.Permissions(access.check()::mayWrite, access::mayDelete, access.holds());
         this.access = access;
+        this.topics = topics;
         this.cluster = new NodeClient(access, shards);
         this.schemaLog = new SchemaLog(cluster, access::onFileThread);
         this.writer = new BackupWriter(stored, cluster, schemaLog, permissions, access.config(), context.nodeId());
@@ -78,7 +82,7 @@ public final class Backups {
                 access.config().isReadOnly());
         this.schedule =
                 new BackupSchedule(access::nowNs, access::after, access.config().tick(), this::run);
-        this.newer = new NewerBackups(access, stored);
+        this.newer = new NewerBackups(access, stored, new IdSkip(access, stored, topics));
         this.delayLogSweep = new DelayLogSweep(access);
         this.duty = new BackupDuty(context.nodeId());
         this.backupWallMs = context.clock().wallMs();
@@ -286,7 +290,21 @@ public final class Backups {
     ///
     /// @param newIds maps the id of a topic in the backup to its id here
     public Promise<StoreResult<Boolean>> restoreDelayed(Backup backup, UnaryOperator<Uuid> newIds) {
-        return DelayedRestore.write(cluster, new DelayLogStore(access.store(), access.loop()), backup, newIds);
+        var recent = backup.recent();
+        if (recent == null || recent.targets().isEmpty()) return Steps.done();
+        return topics.createInternal(access.shard(), TopicNameRules.DELAYED_RECORDS)
+                .flatMap(code -> code == Errors.NONE
+                        ? DelayedRestore.write(
+                                cluster, new DelayLogStore(access.store(), access.loop()), backup, newIds)
+                        : LeaderReads.unavailable("their log cannot be created: " + code));
+    }
+
+    /// See [SchemaRecords#versionsMissingIn].
+    public Promise<StoreResult<List<String>>> missingSchemas(Backup backup) {
+        return StoreResult.then(
+                schemaLog.read(SchemaRecords.NONE),
+                present -> access.onFileThread(
+                        () -> StoreResult.of(backup.schemas().versionsMissingIn(present))));
     }
 
     /// Gives groups their offsets during a restore. Can be repeated.

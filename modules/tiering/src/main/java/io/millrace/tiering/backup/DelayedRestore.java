@@ -54,7 +54,7 @@ final class DelayedRestore {
         var recent = backup.recent();
         if (recent == null || recent.targets().isEmpty()) return Steps.done();
         var topic = cluster.image().topic(TopicNameRules.DELAYED_RECORDS);
-        if (topic.isEmpty()) return LeaderReads.unavailable("this cluster has never delayed a record");
+        if (topic.isEmpty()) return LeaderReads.unavailable("their log does not exist yet");
         var restore = new DelayedRestore(cluster, backup, topic.get(), newIds);
         return Steps.forEach(
                 List.copyOf(recent.delayLogs().entrySet()),

@@ -26,18 +26,21 @@ public final class NewerBackups {
 
     private final StoreAccess access;
     private final StoredBackups stored;
+    private final IdSkip ids;
 
     /// The newest first.
     private List<BackupKey> found = List.of();
 
     private long foundNs;
 
-    NewerBackups(StoreAccess access, StoredBackups stored) {
+    NewerBackups(StoreAccess access, StoredBackups stored, IdSkip ids) {
         this.access = access;
         this.stored = stored;
+        this.ids = ids;
     }
 
-    /// Compares the backups with the metadata, and tells the [Holds].
+    /// Compares the backups with the metadata, and tells the [Holds]. Fails until the ids of newer backups are
+    /// skipped, so these cannot be discarded before.
     public Promise<StoreResult<List<BackupKey>>> find() {
         if (access.image().remoteLogs().isRecovering())
             return Promise.completed(StoreResult.failed(
@@ -46,8 +49,9 @@ public final class NewerBackups {
         if (!access.check().mayWrite())
             return Promise.completed(StoreResult.failed(
                     StoreFailure.Kind.UNAVAILABLE, access.check().status().problem()));
-        return StoreResult.then(stored.listOf(access.image().clusterId()), this::newerOf)
+        var compared = StoreResult.then(stored.listOf(access.image().clusterId()), this::newerOf)
                 .map(result -> result.map(this::report));
+        return StoreResult.then(compared, newer -> ids.onCompared(newer).map(result -> result.map(_ -> newer)));
     }
 
     private Promise<StoreResult<List<BackupKey>>> newerOf(List<BackupKey> keys) {

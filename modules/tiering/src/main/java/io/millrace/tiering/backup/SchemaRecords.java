@@ -2,10 +2,13 @@ package io.millrace.tiering.backup;
 
 import io.millrace.model.record.LogRecord;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,25 @@ public record SchemaRecords(Uuid topic, long endOffset, List<LogRecord> records)
 
     public SchemaRecords {
         records = List.copyOf(records);
+    }
+
+    /// The versions of subjects that `present` lacks, or has with another id or text, each as the JSON of its record.
+    List<String> versionsMissingIn(SchemaRecords present) {
+        var known = present.versions().collect(Collectors.toSet());
+        return versions().filter(version -> !known.contains(version)).toList();
+    }
+
+    /// A version that is only marked as deleted still decodes records.
+    private Stream<String> versions() {
+        return records.stream()
+                .filter(record -> record.value() != null && text(record.key()).contains("\"keytype\":\"SCHEMA\""))
+                .map(record -> text(record.value()).replaceFirst(",\"deleted\":(true|false)", ""));
+    }
+
+    private static String text(@Nullable ByteBuffer bytes) {
+        return bytes == null
+                ? ""
+                : StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
     }
 
     /// The records after which a log with the records `present` has the same value for each key as this one.

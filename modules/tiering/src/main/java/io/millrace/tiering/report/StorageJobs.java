@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -43,7 +44,10 @@ final class StorageJobs {
     private final List<Runnable> waiting = new ArrayList<>();
 
     /// Starts the job unless it is known.
-    Promise<StorageAnswer> answer(StorageQuery.Job query, StorageQueries.Store store) {
+    ///
+    /// @param mayRead see [TopicRestore#run]
+    Promise<StorageAnswer> answer(
+            StorageQuery.Job query, StorageQueries.Store store, Function<String, Promise<Boolean>> mayRead) {
         var context = store.loops().all().getFirst().context();
         if (!jobs.containsKey(query)) {
             var ended = jobs.entrySet().stream()
@@ -55,7 +59,7 @@ final class StorageJobs {
                         Errors.THROTTLING_QUOTA_EXCEEDED,
                         "%d flushes and restores are running; try again later".formatted(MAX_RUNNING)));
             if (jobs.size() >= MAX_KEPT) jobs.remove(ended.getFirst());
-            var started = start(query, context, store.backups());
+            var started = start(query, context, store.backups(), mayRead);
             jobs.put(query, started);
             started.outcome().thenAccept(_ -> answerWaiting());
         }
@@ -73,7 +77,8 @@ final class StorageJobs {
         answers.forEach(Runnable::run);
     }
 
-    private Job start(StorageQuery.Job query, WriteContext context, Backups backups) {
+    private Job start(
+            StorageQuery.Job query, WriteContext context, Backups backups, Function<String, Promise<Boolean>> mayRead) {
         return switch (query) {
             case StorageQuery.Flush _ -> {
                 var flush = backups.newFlush();
@@ -81,7 +86,7 @@ final class StorageJobs {
             }
             case StorageQuery.RestoreTopic request -> {
                 var restore = new TopicRestore(context, backups, request, () -> isLatest(request));
-                yield new Job(restore.run(), restore::progress);
+                yield new Job(restore.run(mayRead), restore::progress);
             }
         };
     }

@@ -3,6 +3,7 @@ package io.millrace.tiering.report;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import io.millrace.model.access.Operation;
 import io.millrace.model.storage.PartitionStorage;
 import io.millrace.model.storage.PartitionStorage.Tiering;
 import io.millrace.model.storage.StorageAnswer;
@@ -13,6 +14,7 @@ import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
+import io.millrace.request.Access;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.MeteredStore;
 import io.millrace.tiering.backup.Backups;
@@ -51,11 +53,12 @@ public final class StorageQueries {
     }
 
     /// Runs on the loop of `shard`, and completes there.
-    public Promise<StorageAnswer> answer(Shard shard, StorageQuery query) {
+    public Promise<StorageAnswer> answer(Shard shard, StorageQuery query, Access rights) {
         return switch (query) {
             case StorageQuery.Status() -> status(shard);
             case StorageQuery.ListBackups() -> onFirstLoop(shard, StorageQueries::listBackups);
-            case StorageQuery.Job job -> ifWritable(shard, own -> jobs.answer(job, own));
+            case StorageQuery.Job job ->
+                ifWritable(shard, own -> jobs.answer(job, own, topic -> mayRead(shard, rights, topic)));
             case StorageQuery.Upload upload -> ifWritable(shard, own -> upload(upload, own));
             case StorageQuery.Verify verify ->
                 store == null || orphanSearches == null
@@ -64,6 +67,15 @@ public final class StorageQueries {
                                 .run();
             case StorageQuery.Discard discard -> onFirstLoop(shard, own -> new DiscardStep(shards, own, discard).run());
         };
+    }
+
+    /// Asks the loop of a client for its rights, from the first loop.
+    private Promise<Boolean> mayRead(Shard client, Access rights, String topic) {
+        return shards.call(
+                client,
+                shards.all().getFirst(),
+                _ -> Promise.completed(rights.allowsForTopic(Operation.READ, topic)),
+                () -> false);
     }
 
     private static Promise<StorageAnswer> listBackups(Store own) {

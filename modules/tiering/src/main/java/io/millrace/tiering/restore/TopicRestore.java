@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -39,7 +41,7 @@ public final class TopicRestore {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicRestore.class);
 
-    private static final long STORE_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
     /// Further warnings are only logged.
     private static final int MAX_WARNINGS = 1_000;
@@ -66,11 +68,16 @@ public final class TopicRestore {
     }
 
     /// Call this once.
-    public Promise<StorageAnswer> run() {
+    ///
+    /// @param mayRead whether the client may read the topic of a name
+    public Promise<StorageAnswer> run(Function<String, Promise<Boolean>> mayRead) {
         var found = StoreResult.then(
                 StoreResult.then(awaitStore().flatMap(_ -> access.latestImage()), this::check),
                 _ -> new TopicSearch(access, request, this::warn).run());
-        return StoreResult.then(found, source -> source.map(this::restore).orElseGet(this::notFound))
+        return StoreResult.then(
+                        found,
+                        source -> source.map(wanted -> restoreIfAllowed(wanted, mayRead))
+                                .orElseGet(this::notFound))
                 .map(result -> {
                     if (!(result instanceof StoreResult.Failed<Boolean>(var failure))) {
                         LOG.info("topic {} was restored as {}", request.topic(), request.newName());
@@ -89,7 +96,7 @@ public final class TopicRestore {
     private Promise<StoreResult<Boolean>> awaitStore() {
         long startNs = access.nowNs();
         return Steps.whileTrue(
-                () -> !access.check().mayWrite() && access.nowNs() - startNs < STORE_WAIT_NS,
+                () -> !access.check().mayWrite() && access.nowNs() - startNs < WAIT_NS,
                 () -> access.after(access.backoffNs(1)).map(StoreResult::of));
     }
 
@@ -125,31 +132,85 @@ public final class TopicRestore {
                                         atMs == null ? "" : " until " + Instant.ofEpochMilli(atMs), request.topic()));
     }
 
+    /// A request may name a folder, so only the search tells whose records it reveals.
+    private Promise<StoreResult<Boolean>> restoreIfAllowed(
+            TopicSource source, Function<String, Promise<Boolean>> mayRead) {
+        return mayRead.apply(source.topic().name())
+                .flatMap(isAllowed -> isAllowed
+                        ? restore(source)
+                        : refuse(
+                                Errors.CLUSTER_AUTHORIZATION_FAILED,
+                                "this restore needs the right to read the topic of " + request.topic()));
+    }
+
     private Promise<StoreResult<Boolean>> restore(TopicSource source) {
         var id = source.topic().id();
         backupWallMs = source.backup().wallMs();
         for (var view : source.backup().image().viewsOf(id)) warn("the view %s is not restored".formatted(view.name()));
-        var planned = StoreResult.then(
-                reserve(source),
-                _ -> RestorePlan.of(
-                        source.backup(), topic -> topic.id().equals(id), access.store(), access.loop(), false));
+        var planned = StoreResult.then(reserve(source), _ -> plan(source.backup(), id));
         return StoreResult.then(
                 planned,
                 plan -> StoreResult.then(
                         copy.run(plan, target),
                         logs -> restoreGroups(plan.backup(), id)
-                                .flatMap(_ -> StoreResult.then(fill(source, logs), _ -> finish(plan)))));
+                                .flatMap(_ -> StoreResult.then(fill(source, logs), _ -> finish(source, plan)))));
     }
 
     /// Delayed records come last, when their partitions have leaders.
-    private Promise<StoreResult<Boolean>> finish(RestorePlan plan) {
+    private Promise<StoreResult<Boolean>> finish(TopicSource source, RestorePlan plan) {
         plan.findings().warnings().forEach(this::warn);
         if (!plan.findings().rolledBackTopics().isEmpty())
             warn("the topic ends before its last upload, so that transactions are whole");
-        return backups.restoreDelayed(plan.backup(), _ -> target).map(result -> {
-            if (result instanceof StoreResult.Failed<Boolean>(var failure))
-                warn("delayed records are missing (%s). To get them, delete the topic, and restore it with --at %s"
-                        .formatted(failure.message(), Instant.ofEpochMilli(backupWallMs)));
+        var origin = source.origin();
+        if (request.isUnadopted() && origin == null)
+            warn(
+                    "no backup of the history of these records is left: delayed records and schemas may be missing, and deleted records may be back");
+        var backup = origin == null ? plan.backup() : origin;
+        var owing = origin == null
+                        || origin.image().topic(TopicNameRules.DELAYED_RECORDS).isEmpty()
+                ? Promise.completed(StoreResult.of(plan))
+                : plan(origin, source.topic().id());
+        return StoreResult.then(owing, owed -> {
+                    owed.findings().warnings().forEach(this::warn);
+                    return retry(() -> backups.restoreDelayed(owed.backup(), _ -> target), access.nowNs());
+                })
+                .flatMap(result -> {
+                    if (result instanceof StoreResult.Failed<Boolean>(var failure))
+                        warn(
+                                "delayed records are missing (%s). To get them, delete the topic, and restore it with --at %s"
+                                        .formatted(failure.message(), Instant.ofEpochMilli(backup.wallMs())));
+                    return warnOfSchemas(backup);
+                });
+    }
+
+    private Promise<StoreResult<RestorePlan>> plan(Backup backup, Uuid id) {
+        return RestorePlan.of(backup, topic -> topic.id().equals(id), access.store(), access.loop(), false);
+    }
+
+    /// New leaders take a moment to load their logs.
+    private <T> Promise<StoreResult<T>> retry(Supplier<Promise<StoreResult<T>>> work, long startNs) {
+        return work.get()
+                .flatMap(result -> result instanceof StoreResult.Failed<T> && access.nowNs() - startNs < WAIT_NS
+                        ? access.after(access.backoffNs(1)).flatMap(_ -> retry(work, startNs))
+                        : Promise.completed(result));
+    }
+
+    /// They are not imported: their subjects may have other versions by now, and rights of their own.
+    private Promise<StoreResult<Boolean>> warnOfSchemas(Backup backup) {
+        if (backup.schemas().records().isEmpty()) return Steps.done();
+        return retry(() -> backups.missingSchemas(backup), access.nowNs()).map(result -> {
+            switch (result) {
+                case StoreResult.Success<List<String>>(var missing) -> {
+                    missing.forEach(schema -> LOG.warn("this cluster lacks a schema of the backup: {}", schema));
+                    if (!missing.isEmpty())
+                        warn(
+                                "this cluster lacks %d of the schemas in the backup, which the records may need. The log of node %d has them; import them with their ids"
+                                        .formatted(
+                                                missing.size(), access.context().nodeId()));
+                }
+                case StoreResult.Failed<List<String>>(var failure) ->
+                    warn("schemas of the records may be missing; _schemas cannot be read: " + failure.message());
+            }
             return StoreResult.of(true);
         });
     }
@@ -246,6 +307,7 @@ public final class TopicRestore {
     }
 
     private void warn(String warning) {
+        if (warnings.contains(warning)) return;
         LOG.warn("restore of topic {}: {}", request.topic(), warning);
         if (warnings.size() < MAX_WARNINGS) warnings.add(warning);
     }

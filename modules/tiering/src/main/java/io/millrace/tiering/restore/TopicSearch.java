@@ -6,6 +6,7 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReservedTopics;
+import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.store.StoreResult;
@@ -43,6 +44,9 @@ final class TopicSearch {
     private final Consumer<String> warnings;
     private @Nullable TopicSource found;
 
+    /// What is taken if no backup has the topic of the wanted folder.
+    private @Nullable TopicSource nameless;
+
     TopicSearch(StoreAccess access, StorageQuery.RestoreTopic request, Consumer<String> warnings) {
         this.access = access;
         this.stored = new StoredBackups(access.store(), access.loop(), access::onFileThread);
@@ -58,11 +62,12 @@ final class TopicSearch {
                         contents.until(Objects.requireNonNullElse(request.atMs(), Long.MAX_VALUE)),
                         () -> found == null,
                         this::read));
-        return StoreResult.then(
-                searched,
-                _ -> found == null || request.atMs() != null
-                        ? Promise.completed(StoreResult.of(Optional.ofNullable(found)))
-                        : StoreResult.then(withLaterPartitions(found), this::withLaterUploads));
+        return StoreResult.then(searched, _ -> {
+            var source = found == null ? nameless : found;
+            return source == null || request.atMs() != null
+                    ? Promise.completed(StoreResult.of(Optional.ofNullable(source)))
+                    : StoreResult.then(withLaterPartitions(source), this::withLaterUploads);
+        });
     }
 
     private Promise<StoreResult<Boolean>> read(BackupKey key) {
@@ -82,29 +87,29 @@ final class TopicSearch {
     private Optional<TopicSource> sourceIn(Backup backup) {
         var image = backup.image();
         var folder = ObjectKeys.topicOf(request.topic() + "/");
-        if (folder.isPresent() && image.topic(folder.get()).isEmpty())
-            return request.isUnadopted() ? Optional.of(unnamed(backup, folder.get())) : Optional.empty();
+        if (folder.isPresent() && request.isUnadopted() && nameless == null) nameless = unnamed(backup, folder.get());
         return folder.flatMap(image::topic)
                 .or(() -> image.topic(request.topic()))
                 .filter(topic -> !ReservedTopics.contains(image, topic.id()))
-                .map(topic -> new TopicSource(backup, topic));
+                .map(topic -> new TopicSource(backup, topic, null));
     }
 
     /// Nothing but its objects is known of such a topic, so it keeps all its records.
     private TopicSource unnamed(Backup backup, Uuid id) {
-        var resource = ConfigResource.topic(request.newName());
+        var name = access.image().topic(id).map(Topic::name).orElse(request.topic());
+        var resource = ConfigResource.topic(name);
         var image = ClusterImage.EMPTY.after(
                 List.of(
                         new MetadataRecord.ClusterCreated(backup.image().clusterId()),
                         new MetadataRecord.StoreClockSet(
                                 backup.image().remoteLogs().clock()),
-                        new MetadataRecord.TopicCreated(id, request.newName()),
+                        new MetadataRecord.TopicCreated(id, name),
                         new MetadataRecord.PartitionCreated(id, 0, UNKNOWN_STATE),
                         new MetadataRecord.ConfigSet(resource, TopicSettings.RETENTION.name(), "-1"),
                         new MetadataRecord.ConfigSet(resource, TopicSettings.RETENTION_BYTES.name(), "-1"),
                         new MetadataRecord.ConfigSet(resource, TopicSettings.CLEANUP_POLICY.name(), "delete")),
                 0);
-        return new TopicSource(backup.withImage(image), image.topic(id).orElseThrow());
+        return new TopicSource(backup.withImage(image), image.topic(id).orElseThrow(), null);
     }
 
     private Promise<StoreResult<TopicSource>> withLaterPartitions(TopicSource source) {
@@ -126,17 +131,20 @@ final class TopicSearch {
     }
 
     private Promise<StoreResult<Optional<TopicSource>>> withLaterUploads(TopicSource source) {
-        var records = new ArrayList<MetadataRecord>();
-        return Steps.forEachConcurrently(source.partitions(), PARTITIONS_AT_A_TIME, partition -> {
-                    var objects = new StoredObjects(access.store(), access.loop(), partition);
-                    var later = request.isUnadopted()
-                            ? new LaterManifestSearch(objects, access.image()).findUnadopted()
-                            : new LaterManifestSearch(objects, source.backup().image()).findContinuation();
-                    return later.map(result -> result.map(log ->
-                            log.isPresent() && records.add(new MetadataRecord.RemoteLogSet(partition, log.get()))));
-                })
-                .map(result -> result.map(_ -> request.isUnadopted() && records.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(source.after(records))));
+        var records = new ArrayList<MetadataRecord.RemoteLogSet>();
+        var searched = Steps.forEachConcurrently(source.partitions(), PARTITIONS_AT_A_TIME, partition -> {
+            var objects = new StoredObjects(access.store(), access.loop(), partition);
+            var later = request.isUnadopted()
+                    ? new LaterManifestSearch(objects, access.image()).findUnadopted()
+                    : new LaterManifestSearch(objects, source.backup().image()).findContinuation();
+            return later.map(result -> result.map(
+                    log -> log.isPresent() && records.add(new MetadataRecord.RemoteLogSet(partition, log.get()))));
+        });
+        return StoreResult.then(searched, _ -> {
+            if (!request.isUnadopted())
+                return Promise.completed(StoreResult.of(Optional.of(source.after(List.copyOf(records)))));
+            if (records.isEmpty()) return Promise.completed(StoreResult.of(Optional.<TopicSource>empty()));
+            return new OriginSearch(access, stored, records).run(source).map(result -> result.map(Optional::of));
+        });
     }
 }

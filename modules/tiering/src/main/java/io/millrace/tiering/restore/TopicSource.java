@@ -18,11 +18,13 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// The topic that a [TopicRestore] copies.
 ///
 /// @param backup has the topic, with the remote logs that are wanted
-record TopicSource(Backup backup, Topic topic) {
+/// @param origin for unadopted records, a backup of their own history, if there is one
+record TopicSource(Backup backup, Topic topic, @Nullable Backup origin) {
 
     private static final List<ConfigKey<?>> RETENTION =
             List.of(TopicSettings.RETENTION, TopicSettings.RETENTION_BYTES, TopicSettings.CLEANUP_POLICY);
@@ -63,7 +65,11 @@ record TopicSource(Backup backup, Topic topic) {
     /// This source after changes to its image.
     TopicSource after(List<MetadataRecord> records) {
         var image = backup.image().after(records, backup.image().index());
-        return new TopicSource(backup.withImage(image), image.topic(topic.id()).orElseThrow());
+        return new TopicSource(backup.withImage(image), image.topic(topic.id()).orElseThrow(), origin);
+    }
+
+    TopicSource withOrigin(Backup other) {
+        return new TopicSource(backup, topic, other);
     }
 
     List<PartitionId> partitions() {

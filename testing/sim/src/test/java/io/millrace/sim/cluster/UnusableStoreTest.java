@@ -7,6 +7,7 @@ import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.node.partition.BrokerRuntime;
+import io.millrace.request.Access;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.sim.store.StoreRequest;
 import io.millrace.tiering.TieringRuntime;
@@ -91,7 +92,7 @@ class UnusableStoreTest {
 
         var answer = new Promise<StorageAnswer>();
         access.loop()
-                .execute(() -> queries.answer(access.shard(), new StorageQuery.Verify("", true, ""))
+                .execute(() -> queries.answer(access.shard(), new StorageQuery.Verify("", true, ""), Access.UNLIMITED)
                         .thenAccept(answer::complete));
 
         var verified = assertInstanceOf(StorageAnswer.Verified.class, cluster.client.await(answer));
