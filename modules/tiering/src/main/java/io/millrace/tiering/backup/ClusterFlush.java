@@ -102,26 +102,26 @@ public final class ClusterFlush {
                             && access.nowNs() - startNs < uploadTime.toNanos(),
                     this::askLeaders);
         });
-        var backedUp = StoreResult.then(uploaded, _ -> backUp(access.nowNs()));
-        return StoreResult.then(backedUp, wallMs -> reportMissing().map(_ -> StoreResult.of(wallMs)))
-                .map(result -> {
-                    reportPending();
-                    switch (result) {
-                        case StoreResult.Success<Long>(var wallMs) -> {
-                            backupWallMs = wallMs;
-                            var rolledBack = rolledBackTopics();
-                            if (!rolledBack.isEmpty())
-                                problems.add("a restore would lack the last transactions of "
-                                        + String.join(", ", rolledBack));
-                            backups.staleParts()
-                                    .forEach(part -> problems.add("the backup has the last known state of " + part));
-                        }
-                        case StoreResult.Failed<Long>(var failure) ->
-                            problems.add("no backup was taken: " + failure.message());
-                    }
-                    isDone = true;
-                    return progress();
-                });
+        var reported = StoreResult.then(uploaded, _ -> backUp(access.nowNs())).flatMap(result -> {
+            reportPending();
+            switch (result) {
+                case StoreResult.Success<Long>(var wallMs) -> {
+                    backupWallMs = wallMs;
+                    var rolledBack = rolledBackTopics();
+                    if (!rolledBack.isEmpty())
+                        problems.add("a restore would lack the last transactions of " + String.join(", ", rolledBack));
+                    backups.staleParts()
+                            .forEach(part -> problems.add("the backup has the last known state of " + part));
+                }
+                case StoreResult.Failed<Long>(var failure) -> problems.add("no backup was taken: " + failure.message());
+            }
+            // last, because a node that is not on duty soon forgets its backup
+            return result instanceof StoreResult.Success<Long> ? reportMissing() : Promise.completed(true);
+        });
+        return reported.map(_ -> {
+            isDone = true;
+            return progress();
+        });
     }
 
     /// While producers go on, uploads reach only a cut that was taken before them. If this backup fails, the last
