@@ -74,13 +74,15 @@ public final class SkippedEpochs {
     }
 
     /// The first state of a partition that is added to a topic. If the topic has skipped epochs, an absent node may
-    /// have a partition of the same number that the quorum has lost.
+    /// have a partition of the same number that the quorum has lost, and so may the object store.
     static PartitionState ofAdded(ClusterImage image, Topic topic, PartitionState state) {
         int epoch = topic.partitions().getFirst().leaderEpoch();
+        boolean mayBeRestored = epoch >= RecoveredMetadata.EPOCH_GAP
+                && image.remoteLogs().clock().nowMs() > 0;
         boolean mayExist = epoch >= MIN_EPOCH_GAP
                 && image.level().includes(ClusterLevel.VERIFIED_REPLICAS)
                 && !image.links().isReadOnly(topic.id())
-                && image.nodes().stream().anyMatch(Node::isFenced);
+                && (mayBeRestored || image.nodes().stream().anyMatch(Node::isFenced));
         return mayExist ? state.inEpoch(epoch) : state;
     }
 

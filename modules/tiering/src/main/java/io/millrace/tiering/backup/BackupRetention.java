@@ -36,6 +36,7 @@ final class BackupRetention {
     private @Nullable BackupKey lastKey;
 
     private List<Uuid> lastTopics = List.of();
+    private boolean isLastPinned;
 
     /// See [StoredBackups#pins].
     private Set<Long> pins = Set.of();
@@ -47,6 +48,11 @@ final class BackupRetention {
         this.stored = stored;
         this.holds = holds;
         this.config = config;
+    }
+
+    /// Keeps the last backup for the whole history.
+    void pinLast() {
+        isLastPinned = true;
     }
 
     /// Called after each backup.
@@ -62,6 +68,7 @@ final class BackupRetention {
         return updatePins(older, image)
                 .map(result -> result.map(_ -> {
                     lastKey = written;
+                    isLastPinned = false;
                     lastTopics = image.topics().stream().map(Topic::id).toList();
                     return IntStream.range(0, older.size() - GENERATIONS + 1)
                             .filter(index -> !isKept(older, index, written.clockMs()))
@@ -73,7 +80,8 @@ final class BackupRetention {
     /// A backup of another process may be the last backup of some topic too.
     private Promise<StoreResult<Boolean>> updatePins(List<BackupKey> older, ClusterImage image) {
         if (older.isEmpty()
-                || (older.getLast().equals(lastKey)
+                || (!isLastPinned
+                        && older.getLast().equals(lastKey)
                         && lastTopics.stream().allMatch(id -> image.topic(id).isPresent()))) return Steps.done();
         var note = stored.pins(image.clusterId());
         return StoreResult.then(Steps.find(note::read), read -> {

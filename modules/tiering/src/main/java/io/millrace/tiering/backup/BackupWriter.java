@@ -184,6 +184,11 @@ final class BackupWriter {
                         : List.of());
     }
 
+    /// See [BackupRetention#pinLast].
+    void pinLast() {
+        retention.pinLast();
+    }
+
     /// See [CutComparison#extend].
     void setUrgent(boolean urgent) {
         isUrgent = urgent;

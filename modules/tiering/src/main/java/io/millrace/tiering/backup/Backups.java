@@ -215,6 +215,7 @@ public final class Backups {
                             StoreFailure.Kind.UNAVAILABLE,
                             "the store may have a newer backup; see `millrace storage status`")
                     : StoreResult.of(clock.backupWallMs()));
+            if (isFlushing) writer.pinLast();
             flushes.forEach(flush -> flush.complete(wallMs));
             isFlushing = false;
             return !isFailing;

@@ -11,6 +11,7 @@ import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.Manifest;
 import io.millrace.tiering.read.Adoption;
+import io.millrace.tiering.read.Leftovers;
 import io.millrace.tiering.read.NamedObjects;
 import io.millrace.tiering.read.StoredObjects;
 import io.millrace.tiering.write.Leadership;
@@ -81,7 +82,7 @@ final class Inventory {
             return StoreResult.then(
                     areAllOwn
                             ? Promise.completed(StoreResult.of(Adoption.NONE))
-                            : Adoption.read(stored, access.image().clusterId()),
+                            : new Leftovers(access).adoptionOf(leadership.id()),
                     adoption -> Steps.forEach(unnamed, entry -> classify(entry, adoption)));
         });
     }

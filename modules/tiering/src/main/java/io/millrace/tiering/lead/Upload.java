@@ -43,6 +43,7 @@ final class Upload {
     private long dirtyBytes;
     private long dirtySinceMs = ManifestSummary.NEVER;
     private long targetOffset;
+    private boolean isRepair;
 
     /// @param transfers limits the bytes that the uploads of this loop read and send at a time
     Upload(WriteContext context, Leadership leadership, Permits transfers) {
@@ -75,6 +76,10 @@ final class Upload {
         var summary = before.objects();
         var open = leadership.partition();
         if (summary == null || open.isEmpty()) return Promise.completed(ManifestChange.interrupted());
+        isRepair = true;
+        // the objects may be from before the last compaction
+        var uncompacted =
+                new ManifestSummary.Compaction(before.startOffset(), Long.MAX_VALUE, 0, ManifestSummary.NEVER);
         endOffset = repair.endOffset();
         targetOffset = before.endOffset();
         change.addEpochs(EpochHistory.of(repair.epochs()).within(new OffsetRange(0, endOffset)));
@@ -86,14 +91,16 @@ final class Upload {
                 written,
                 _ -> change.commit(
                         before,
-                        new ManifestChange.Outcome(0, summary.lastEpoch(), summary.compaction()),
+                        new ManifestChange.Outcome(0, summary.lastEpoch(), uncompacted),
                         leadership::partition));
         committed.thenAccept(_ -> change.close());
         return committed;
     }
 
     private Optional<Partition> copying() {
-        return leadership.partition().filter(partition -> partition.tiers().isCopying());
+        return leadership
+                .partition()
+                .filter(partition -> isRepair || partition.tiers().isCopying());
     }
 
     /// Each replica has compacted its own log so far. If the next leader continued the first upload, its log might

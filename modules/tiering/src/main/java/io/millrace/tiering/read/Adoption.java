@@ -1,6 +1,7 @@
 package io.millrace.tiering.read;
 
 import io.millrace.metadata.image.ObjectId;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
@@ -32,8 +33,21 @@ public final class Adoption {
                 .toArray());
     }
 
+    /// Nothing is adopted in a partition that the restored topic did not have yet.
     public static Promise<StoreResult<Adoption>> read(StoredObjects stored, String clusterId) {
-        return stored.note(clusterId, NAME).read().map(result -> result.map(Adoption::new));
+        var first = new StoredObjects(
+                stored.store(),
+                stored.loop(),
+                new PartitionId(stored.partition().topicId(), 0));
+        return StoreResult.then(
+                        stored.note(clusterId, NAME).read(),
+                        own -> own.length > 0 || stored.partition().index() == 0
+                                ? Promise.completed(StoreResult.of(own))
+                                : first.note(clusterId, NAME)
+                                        .read()
+                                        .map(result -> result.map(numbers ->
+                                                LongStream.of(numbers).limit(1).toArray())))
+                .map(result -> result.map(Adoption::new));
     }
 
     public Promise<StoreResult<Boolean>> write(StoredObjects stored, String clusterId) {

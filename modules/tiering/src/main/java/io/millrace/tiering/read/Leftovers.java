@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Leftovers {
 
     private static final String KEPT_TOPICS = "kept";
+    private static final Adoption NOTHING_ADOPTED = Adoption.of(Integer.MAX_VALUE, Stream.empty());
 
     private final StoreAccess access;
 
@@ -38,24 +39,39 @@ public final class Leftovers {
     }
 
     /// Notes the topics that were deleted before the restored backup. An earlier backup may still have them.
+    /// The note also has a zero, so every restore leaves a note.
     public static Promise<StoreResult<Boolean>> keepTopics(
             Stream<Uuid> topics, ObjectStore store, Executor loop, String clusterId) {
         return new Note(store, loop, ObjectKeys.note(clusterId, ObjectKeys.TOPICS, KEPT_TOPICS))
-                .write(topics.mapToLong(Uuid::getLeastSignificantBits).sorted().toArray());
+                .write(Stream.concat(Stream.of(Uuid.ZERO_UUID), topics)
+                        .mapToLong(Uuid::getLeastSignificantBits)
+                        .sorted()
+                        .toArray());
     }
 
-    private Promise<StoreResult<Adoption>> adoptionOf(PartitionId owner) {
+    public Promise<StoreResult<Adoption>> adoptionOf(PartitionId owner) {
         var topics = keptTopics == null
                 ? access.note(ObjectKeys.TOPICS, KEPT_TOPICS).read()
                 : Promise.completed(StoreResult.of(keptTopics));
         return StoreResult.then(topics, kept -> {
             keptTopics = kept;
+            if (kept.length == 0) return withoutNotes();
             return Arrays.binarySearch(kept, owner.topicId().getLeastSignificantBits()) >= 0
-                    ? Promise.completed(StoreResult.of(Adoption.of(Integer.MAX_VALUE, Stream.empty())))
+                    ? Promise.completed(StoreResult.of(NOTHING_ADOPTED))
                     : Adoption.read(
                             new StoredObjects(access.store(), access.loop(), owner),
                             access.image().clusterId());
         });
+    }
+
+    /// The backups of another cluster show that there was a restore, whose notes are lost.
+    private Promise<StoreResult<Adoption>> withoutNotes() {
+        var own = ObjectKeys.BACKUPS + access.image().clusterId() + "/";
+        return Steps.listAll(after -> access.store().listFolders(ObjectKeys.BACKUPS, after, access.loop()))
+                .map(result -> result.map(folders ->
+                        folders.stream().allMatch(folder -> folder.key().equals(own))
+                                ? Adoption.NONE
+                                : NOTHING_ADOPTED));
     }
 
     public Promise<StoreResult<Boolean>> contains(String key) {

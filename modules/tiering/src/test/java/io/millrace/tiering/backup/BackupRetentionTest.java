@@ -76,6 +76,14 @@ class BackupRetentionTest {
     }
 
     @Test
+    void theBackupOfAFlushIsNotThinnedOut() {
+        var retention = process(Duration.ofDays(1));
+        run(retention, 3);
+        retention.pinLast();
+        assertEquals(List.of(1L, 3L, 5L), run(retention, 20).subList(0, 3));
+    }
+
+    @Test
     void aHoldKeepsTheBackupsBeforeItButLetsNoneAccumulate() {
         var retention = process(Duration.ZERO);
         run(retention, 2);
