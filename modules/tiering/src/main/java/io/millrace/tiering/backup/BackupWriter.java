@@ -9,7 +9,10 @@ import io.millrace.tiering.access.Holds;
 import io.millrace.tiering.access.TieringConfig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +52,7 @@ final class BackupWriter {
     /// The state with which a restored cluster has begun, until its first backup.
     private @Nullable Backup restored;
 
+    private Set<String> missingParts = Set.of();
     private boolean isUrgent;
 
     private List<String> staleParts = List.of();
@@ -133,11 +137,25 @@ final class BackupWriter {
                             cluster.topicDefaults());
                 }));
         var completed = collected.flatMap(backup -> backup.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS)
-                ? new HistoryCollection(cluster, config, previous, backup, stale)
+                ? new HistoryCollection(cluster, config, withoutMissingParts(previous), backup, stale)
                         .run(nodeId, isUrgent, stored, schemaLog.reads())
                 : Promise.completed(StoreResult.of(backup)));
         completed.thenAccept(_ -> reportStale(stale));
         return completed;
+    }
+
+    private Backup withoutMissingParts(Backup previous) {
+        var recent = previous.recent();
+        if (recent == null || missingParts.isEmpty()) return previous;
+        var copies = new TreeMap<>(recent.delayLogs());
+        copies.replaceAll((_, copy) -> copy.without(missingParts));
+        return previous.withRecent(
+                new RecentHistory(recent.cuts(), recent.timelines(), copies, Map.of(), recent.staleParts()));
+    }
+
+    /// The store lacks these parts of the logs of delayed records.
+    void onMissingParts(Set<String> keys) {
+        missingParts = keys;
     }
 
     private void reportStale(List<String> parts) {

@@ -83,7 +83,7 @@ public final class Backups {
         this.schedule =
                 new BackupSchedule(access::nowNs, access::after, access.config().tick(), this::run);
         this.newer = new NewerBackups(access, stored, new IdSkip(access, stored, topics));
-        this.delayLogSweep = new DelayLogSweep(access);
+        this.delayLogSweep = new DelayLogSweep(access, writer::onMissingParts);
         this.duty = new BackupDuty(context.nodeId());
         this.backupWallMs = context.clock().wallMs();
         context.metrics()

@@ -2,6 +2,7 @@ package io.millrace.tiering.delay;
 
 import io.millrace.model.OffsetRange;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /// The batches of one partition of `__delayed_records` in the store. A backup only lists them, so it stays small, and
@@ -27,6 +28,14 @@ public record DelayLogCopy(List<Part> parts, boolean isCurrent) {
                 && IntStream.range(1, parts.size())
                         .allMatch(i -> parts.get(i - 1).offsets().end()
                                 == parts.get(i).offsets().first());
+    }
+
+    /// Ends before the first missing part that the log still has, so that the rest is copied again.
+    public DelayLogCopy without(Set<String> missingKeys) {
+        var intact = parts.stream()
+                .takeWhile(part -> part.retiredMs() != Part.IN_USE || !missingKeys.contains(part.key()))
+                .toList();
+        return new DelayLogCopy(intact, isCurrent && intact.size() == parts.size());
     }
 
     /// A part outlives its offsets in the log until the deliveries of its records are uploaded.

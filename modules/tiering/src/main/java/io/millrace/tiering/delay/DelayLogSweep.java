@@ -5,11 +5,13 @@ import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +27,7 @@ public final class DelayLogSweep {
     private static final int DELETIONS_AT_A_TIME = 8;
 
     private final StoreAccess access;
+    private final Consumer<Set<String>> onMissing;
 
     /// By key, see [StoreAccess#deletionDueMs].
     private final Map<String, Long> dueMs = new LinkedHashMap<>();
@@ -32,7 +35,9 @@ public final class DelayLogSweep {
     private long nextSweepNs;
     private boolean isRunning;
 
-    public DelayLogSweep(StoreAccess access) {
+    /// @param onMissing gets the keys of named parts that a listing lacks
+    public DelayLogSweep(StoreAccess access, Consumer<Set<String>> onMissing) {
+        this.onMissing = onMissing;
         this.access = access;
         this.nextSweepNs = access.nowNs();
     }
@@ -70,13 +75,27 @@ public final class DelayLogSweep {
 
     private Promise<StoreResult<Boolean>> findUnnamed(Set<String> named) {
         var prefix = DelayLogStore.prefix(access.image().clusterId());
+        var missing = new HashSet<>(named);
         return Steps.forEachPage(after -> access.store().list(prefix, after, access.loop()), page -> {
-            for (var entry : page.entries())
-                if (DelayLogStore.isPart(entry.key()) && !named.contains(entry.key()) && dueMs.size() < MAX_KEYS)
-                    dueMs.putIfAbsent(
-                            entry.key(),
-                            access.deletionDueMs() + access.config().history().toMillis());
-            return Steps.done();
-        });
+                    page.entries().forEach(entry -> missing.remove(entry.key()));
+                    for (var entry : page.entries())
+                        if (DelayLogStore.isPart(entry.key())
+                                && !named.contains(entry.key())
+                                && dueMs.size() < MAX_KEYS)
+                            dueMs.putIfAbsent(
+                                    entry.key(),
+                                    access.deletionDueMs()
+                                            + access.config().history().toMillis());
+                    return Steps.done();
+                })
+                .map(result -> result.map(_ -> {
+                    if (!missing.isEmpty())
+                        LOG.warn(
+                                "{} objects below {} are missing; delayed records that still wait are copied again",
+                                missing.size(),
+                                prefix);
+                    onMissing.accept(missing);
+                    return true;
+                }));
     }
 }

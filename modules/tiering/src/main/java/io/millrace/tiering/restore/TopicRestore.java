@@ -3,6 +3,7 @@ package io.millrace.tiering.restore;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.TopicCommand;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.Topic;
@@ -23,6 +24,7 @@ import io.millrace.tiering.write.WriteContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -147,6 +149,7 @@ public final class TopicRestore {
         var id = source.topic().id();
         backupWallMs = source.backup().wallMs();
         for (var view : source.backup().image().viewsOf(id)) warn("the view %s is not restored".formatted(view.name()));
+        warnOfGroupSettings(source);
         var planned = StoreResult.then(reserve(source), _ -> plan(source.backup(), id));
         return StoreResult.then(
                 planned,
@@ -154,6 +157,23 @@ public final class TopicRestore {
                         copy.run(plan, target),
                         logs -> restoreGroups(plan.backup(), id)
                                 .flatMap(_ -> StoreResult.then(fill(source, logs), _ -> finish(source, plan)))));
+    }
+
+    /// The order, retries and dead-letter topic of a queue are settings of its group.
+    private void warnOfGroupSettings(TopicSource source) {
+        for (var group : source.backup().groups()) {
+            var resource = new ConfigResource(ConfigResource.Kind.GROUP, group.group());
+            var settings = source.backup().image().config(resource);
+            boolean isReader = group.offsets().stream()
+                    .anyMatch(entry ->
+                            entry.partition().topicId().equals(source.topic().id()));
+            if (isReader
+                    && !settings.isEmpty()
+                    && access.image().config(resource).isEmpty())
+                warn(
+                        "the settings of the queue or group %s are not restored: %s. Set them before it runs, and restore its dead-letter topic, if any"
+                                .formatted(group.group(), new TreeMap<>(settings)));
+        }
     }
 
     /// Delayed records come last, when their partitions have leaders.

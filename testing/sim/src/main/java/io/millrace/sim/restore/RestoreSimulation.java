@@ -120,6 +120,11 @@ public final class RestoreSimulation implements Simulation {
         first.trace(disaster::toString);
         var last = SiteSnapshot.of(life.site);
         life.end();
+        // a deletion that is on its way belongs to this cluster, and to the bucket before it is copied
+        if (disaster != Disaster.STALE_DISKS && disaster != Disaster.RECOVERY) {
+            timeline.runFor(MAX_REQUEST_MS);
+            life.await("its last requests have arrived", () -> !bucket.hasLateRequests());
+        }
         switch (disaster) {
             case LOSS -> restore(0);
             case MISTAKE -> restore(random.nextInt(30));
@@ -207,8 +212,7 @@ public final class RestoreSimulation implements Simulation {
         var lost = life;
         life = newLife(first.newSite(random.split()), config, 0);
         var restore = new SimRestore(life, bucket, random.split());
-        lost.await("its last requests have arrived", () -> !bucket.hasLateRequests());
-        timeline.runFor(MAX_REQUEST_MS);
+
         checker.onRestore();
         var plan = restore.run(skipped, false);
         if (matchesStore) restore.check(plan, lost.writers, false);
