@@ -114,6 +114,10 @@ public final class SyncedFiles<T> implements AutoCloseable {
     private final Path root;
     private final Supplier<T> knowledge;
     private final Tree synced = new Tree();
+
+    /// Every file stays open, so that no later file gets its inode, and with that its synced contents.
+    private final Map<Inode, FileChannel> pinned = new HashMap<>();
+
     private final List<Moment<T>> moments = new ArrayList<>();
 
     /// Starts recording. There can be one recorder at a time.
@@ -126,8 +130,9 @@ public final class SyncedFiles<T> implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() throws IOException {
         recorder = null;
+        for (var file : pinned.values()) file.close();
     }
 
     /// The moments after each sync, in their order.
@@ -163,23 +168,19 @@ public final class SyncedFiles<T> implements AutoCloseable {
                 return content;
             });
         }
-        // the inode of a deleted file can be that of the next one
-        synced.contents().keySet().removeIf(old -> !written.contents().containsKey(old) && !isNamed(old));
         var copy = new Tree(new HashMap<>(synced.names()), new HashMap<>(synced.contents()));
         moments.add(new Moment<>(Inode.of(root), copy, written, known));
     }
 
-    private boolean isNamed(Inode inode) {
-        return synced.names().values().stream().anyMatch(names -> names.containsValue(inode));
-    }
-
-    private static void read(Path directory, Tree tree) throws IOException {
+    private void read(Path directory, Tree tree) throws IOException {
         var names = new TreeMap<String, Inode>();
         tree.names().put(Inode.of(directory), names);
         try (var paths = Files.newDirectoryStream(directory)) {
             for (var path : paths) {
                 try {
                     names.put(String.valueOf(path.getFileName()), Inode.of(path));
+                    var inode = Inode.of(path);
+                    if (!pinned.containsKey(inode)) pinned.put(inode, FileChannel.open(path));
                     if (Files.isDirectory(path)) read(path, tree);
                     else tree.contents().put(Inode.of(path), Content.read(path));
                 } catch (NoSuchFileException e) {
