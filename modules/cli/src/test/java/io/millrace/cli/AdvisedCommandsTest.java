@@ -26,7 +26,7 @@ class AdvisedCommandsTest {
     private static final Pattern COMMAND = Pattern.compile("(?<![\\w.-])millrace ([a-z](?:(?!, )[^\"`';:(])*)");
 
     /// Their options are not declared in this module.
-    private static final Set<String> OF_THE_LAUNCHER = Set.of("start", "sim");
+    private static final Set<String> OF_THE_LAUNCHER = Set.of("start", "sim", "storage backups --object-store");
 
     /// A label from which a key is derived.
     private static final String NO_COMMAND = "certificate authority";
@@ -68,7 +68,8 @@ class AdvisedCommandsTest {
 
     private boolean exists(String line) {
         var words = new ArrayDeque<>(List.of(line.split("[ ,]+|\\.$", -1)));
-        if (OF_THE_LAUNCHER.contains(words.getFirst())) return true;
+        if (OF_THE_LAUNCHER.stream().anyMatch(name -> (String.join(" ", words) + " ").startsWith(name + " ")))
+            return true;
         var command = root;
         while (!words.isEmpty()
                 && words.getFirst().matches("[a-z][a-z-]*")
