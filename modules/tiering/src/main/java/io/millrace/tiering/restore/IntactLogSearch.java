@@ -18,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +76,7 @@ public final class IntactLogSearch {
 
     private Promise<StoreResult<Boolean>> search(String clusterId, boolean mayRepair) {
         return StoreResult.then(consider(named.manifest()), _ -> {
-            if (isComplete() && Objects.requireNonNull(best).missing().isEmpty()) return Steps.done();
+            if (isComplete()) return Steps.done();
             if (best == null)
                 log.warn("its manifest cannot be read: there is no object %s, or it is corrupt".formatted(namedKey()));
             else namedManifest = best.contents().manifest();
