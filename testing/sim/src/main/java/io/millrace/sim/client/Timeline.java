@@ -28,10 +28,15 @@ public record Timeline(EventQueue events) {
     }
 
     public <T> T await(Promise<T> promise) {
+        runUntilDone(promise);
+        return promise.value();
+    }
+
+    /// Gives up after ten minutes.
+    public void runUntilDone(Promise<?> promise) {
         long deadlineMs = nowMs() + MAX_WAIT_MS;
         boolean hasEvents = true;
         while (hasEvents && !promise.isDone() && nowMs() < deadlineMs) hasEvents = events.step();
-        return promise.value();
     }
 
     /// Whether `condition`, which may itself wait, becomes true in time.

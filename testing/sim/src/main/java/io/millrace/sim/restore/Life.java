@@ -179,8 +179,12 @@ final class Life {
     List<PartitionContents> read(Topic topic) {
         return IntStream.range(0, topic.partitions().size())
                 .mapToObj(index -> {
-                    var outcome = timeline.await(
-                            PartitionContents.read(client, topic.name(), index, IsolationLevel.READ_COMMITTED));
+                    var read = PartitionContents.read(client, topic.name(), index, IsolationLevel.READ_COMMITTED);
+                    timeline.runUntilDone(read);
+                    if (!read.isDone())
+                        throw new InvariantViolation(
+                                "O11", "a consumer of %s at %s is stuck".formatted(topic.name(), site));
+                    var outcome = read.value();
                     if (!outcome.isOk())
                         throw new InvariantViolation(
                                 "O11",

@@ -40,7 +40,7 @@ class RestoreMutationTest {
                         "tiering.restore.IntactLogSearch",
                         "isComplete",
                         new ReturnValue(true),
-                        1));
+                        25));
     }
 
     @ParameterizedTest
