@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "LOCAL is the size on the leaders' disks. Costs are estimates by S3's list prices.",
-            "Exits with 1 if a node cannot use the store.",
+            "Exits with 1 if a node cannot use the store, or deletes nothing there.",
             "JSON: {\"location\",\"readOnly\",\"backupMs\",\"remoteBytes\",\"storageDollarsPerMonth\",",
             "  \"requestDollarsPerMonth\",\"nodes\":[{\"id\",\"problem\",\"writes\",\"reads\",\"failures\",",
             "  \"uploadedBytes\",\"downloadedBytes\",\"cacheBytes\"}],\"silentNodes\",",
@@ -56,7 +56,7 @@ final class StorageStatusCommand extends AdminCommand {
         boolean hasProblem = false;
         for (var node : status.nodes()) {
             var problem = status.problem(node);
-            problem.ifPresent(text -> note("node %d cannot use the store: %s".formatted(node.node(), text)));
+            problem.ifPresent(text -> note("node %d has a problem with the store: %s".formatted(node.node(), text)));
             hasProblem |= problem.isPresent();
         }
         return hasProblem ? ExitCode.FAILED : ExitCode.OK;

@@ -43,7 +43,7 @@ export async function show(container, {signal, fail}) {
 function problems(status) {
   return [
     status.nodes.filter(node => node.problem).map(node =>
-      h('div', {class: 'problem'}, h('strong', null, `Node ${node.id} cannot use the store`), h('p', null, node.problem))),
+      h('div', {class: 'problem'}, h('strong', null, `Node ${node.id} has a problem with the store`), h('p', null, node.problem))),
     status.silent_nodes.map(node => h('p', {class: 'error'}, `Node ${node} does not respond, so the partitions that it leads are missing.`)),
   ];
 }

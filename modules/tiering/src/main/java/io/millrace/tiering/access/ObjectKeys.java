@@ -15,6 +15,7 @@ import org.apache.kafka.common.Uuid;
 /// generations/<cluster id>                             the number of the last recovery of its quorum
 /// checks/<node>                                        written and deleted by the check at each start
 /// backups/...                                          metadata, group offsets and schemas
+/// delayed/<cluster id>/...                             the delayed records that backups name
 /// holds/<cluster id>/...                               reasons for which nothing is deleted
 /// notes/<cluster id>/topics/...                        what a restore has adopted, and since when garbage waits
 /// topics/<topic id>/<partition>/<epoch>-<nonce>.log    record batches; also .manifest and .page
@@ -26,7 +27,6 @@ public final class ObjectKeys {
     public static final String CHECKS = "checks/";
     public static final String BACKUPS = "backups/";
 
-    /// The delayed records that backups name.
     public static final String DELAYED = "delayed/";
     public static final String TOPICS = "topics/";
     public static final String HOLDS = "holds/";
@@ -52,7 +52,7 @@ public final class ObjectKeys {
     private static final Pattern NAME = Pattern.compile("([0-9]{10})-([0-9a-f]{16})\\.(log|manifest|page)");
     private static final Pattern TOPIC = Pattern.compile(TOPICS + "([0-9a-f]{16})([0-9a-f]{16})/");
     private static final Pattern NOTE_OR_HOLD =
-            Pattern.compile("(notes|holds)/[\\w-]+/(backups|topics(/[0-9a-f]{32}/[0-9]+)?)/[a-z]+");
+            Pattern.compile("(notes|holds)/[\\w-]+/(backups|delayed|topics(/[0-9a-f]{32}/[0-9]+)?)/[a-z]+");
     private static final HexFormat HEX = HexFormat.of();
 
     private ObjectKeys() {}

@@ -2,8 +2,12 @@ package io.millrace.tiering.delay;
 
 import io.millrace.model.Promise;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.write.Retirements;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,26 +81,33 @@ public final class DelayLogSweep {
     private Promise<StoreResult<Boolean>> findUnnamed(Set<String> named) {
         var prefix = DelayLogStore.prefix(access.image().clusterId());
         var missing = new HashSet<>(named);
-        return Steps.forEachPage(after -> access.store().list(prefix, after, access.loop()), page -> {
-                    page.entries().forEach(entry -> missing.remove(entry.key()));
-                    for (var entry : page.entries())
-                        if (DelayLogStore.isPart(entry.key())
-                                && !named.contains(entry.key())
-                                && dueMs.size() < MAX_KEYS)
-                            dueMs.putIfAbsent(
-                                    entry.key(),
-                                    access.deletionDueMs()
-                                            + access.config().history().toMillis());
+        var unnamed = new ArrayList<String>();
+        var listed = Steps.forEachPage(after -> access.store().list(prefix, after, access.loop()), page -> {
+            for (var entry : page.entries())
+                if (named.contains(entry.key())) missing.remove(entry.key());
+                else if (DelayLogStore.isPart(entry.key()) && unnamed.size() < MAX_KEYS) unnamed.add(entry.key());
+            return Steps.done();
+        });
+        return StoreResult.then(listed, _ -> {
+            if (!missing.isEmpty())
+                LOG.warn(
+                        "{} objects below {} are missing; delayed records that still wait are copied again",
+                        missing.size(),
+                        prefix);
+            onMissing.accept(missing);
+            return retire(unnamed);
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> retire(List<String> unnamed) {
+        return StoreResult.then(
+                Retirements.expired(access, ObjectKeys.DELAYED, unnamed, DelayLogSweep::idOf), expired -> {
+                    expired.forEach(key -> dueMs.putIfAbsent(key, access.deletionDueMs()));
                     return Steps.done();
-                })
-                .map(result -> result.map(_ -> {
-                    if (!missing.isEmpty())
-                        LOG.warn(
-                                "{} objects below {} are missing; delayed records that still wait are copied again",
-                                missing.size(),
-                                prefix);
-                    onMissing.accept(missing);
-                    return true;
-                }));
+                });
+    }
+
+    private static long idOf(String key) {
+        return UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
     }
 }

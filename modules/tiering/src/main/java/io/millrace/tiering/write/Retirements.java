@@ -38,7 +38,7 @@ public final class Retirements {
     public static <T> Promise<StoreResult<List<T>>> expired(
             StoreAccess access, String prefix, List<T> retired, ToLongFunction<T> idOf) {
         long historyMs = access.config().history().toMillis();
-        if (historyMs == 0 || retired.isEmpty()) return Promise.completed(StoreResult.of(retired));
+        if (historyMs == 0) return Promise.completed(StoreResult.of(retired));
         var note = access.note(prefix, "retired");
         return StoreResult.then(Steps.find(note::read), read -> {
             var before = read.orElse(new long[0]);
