@@ -1,6 +1,7 @@
 package io.millrace.sim.restore;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.ObjectRef;
 import io.millrace.model.PartitionId;
 import io.millrace.sim.InvariantViolation;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
 
 /// Checks that no cluster deletes the last copy of a record that any cluster has uploaded and committed (O10). Records
@@ -37,6 +39,14 @@ final class LastCopyChecker implements SimBucket.Observer {
     private final Map<String, Map<Long, String>> textsByKey = new HashMap<>();
     private final Set<Uuid> deletedTopics = new HashSet<>();
     private final Map<PartitionId, Long> deletedBefore = new HashMap<>();
+
+    /// The topics whose missing records the operator has agreed to give up.
+    private final Set<Uuid> discardedTopics = new HashSet<>();
+
+    /// The offsets that a discard has replaced with gaps.
+    private final Map<PartitionId, Set<Long>> givenUp = new HashMap<>();
+
+    private final Set<ObjectId> knownGaps = new HashSet<>();
 
     LastCopyChecker(SimBucket bucket) {
         this.bucket = bucket;
@@ -60,7 +70,12 @@ final class LastCopyChecker implements SimBucket.Observer {
                 readNew(partition, stored.ref(), ObjectKeys.Kind.PAGE, ManifestCodec::decodePage)
                         .orElse(List.of());
         };
-        for (var object : objects) committed.add(ObjectKeys.of(partition, object.id(), ObjectKeys.Kind.LOG));
+        for (var object : objects) {
+            committed.add(ObjectKeys.of(partition, object.id(), ObjectKeys.Kind.LOG));
+            if (object.isGap() && knownGaps.add(object.id()) && discardedTopics.contains(partition.topicId()))
+                LongStream.range(object.offsets().first(), object.offsets().end())
+                        .forEach(givenUp.computeIfAbsent(partition, _ -> new HashSet<>())::add);
+        }
     }
 
     private <T> Optional<T> readNew(
@@ -80,6 +95,8 @@ final class LastCopyChecker implements SimBucket.Observer {
     /// A restored cluster does not complete the deletions of its predecessor.
     void onRestore() {
         deletedTopics.clear();
+        discardedTopics.clear();
+        givenUp.clear();
     }
 
     void onTopicDeleted(Uuid topic) {
@@ -94,6 +111,12 @@ final class LastCopyChecker implements SimBucket.Observer {
     void onDiscard(ClusterImage image) {
         committed.clear();
         onImage(image);
+        image.topics().forEach(topic -> discardedTopics.add(topic.id()));
+    }
+
+    /// How many offsets discards have given up since the last restore.
+    long givenUpOffsets() {
+        return givenUp.values().stream().mapToLong(Set::size).sum();
     }
 
     @Override
@@ -106,6 +129,7 @@ final class LastCopyChecker implements SimBucket.Observer {
         var partition = ObjectKeys.partitionOf(key).orElseThrow();
         if (deletedTopics.contains(partition.topicId())) return;
         var remaining = new TreeMap<>(textsOf(key)).tailMap(deletedBefore.getOrDefault(partition, 0L));
+        remaining.keySet().removeAll(givenUp.getOrDefault(partition, Set.of()));
         for (var other : bucket.keys(ObjectKeys.prefix(partition)))
             if (ObjectKeys.Kind.LOG.matches(other) && !other.equals(key))
                 textsOf(other)

@@ -40,9 +40,10 @@ final class Life {
     /// The number of recoveries of its quorum.
     final int generation;
 
-    private final Timeline timeline;
-    private final SiteClient client;
-    private final SiteAdmin admin;
+    final Timeline timeline;
+    final SiteClient client;
+    final SiteAdmin admin;
+
     private final LastCopyChecker checker;
     private RemoteLogs seenLogs = ClusterImage.EMPTY.remoteLogs();
 
@@ -146,20 +147,14 @@ final class Life {
     }
 
     private boolean ask(int node, StorageQuery.Discard query) {
+        long before = checker.givenUpOffsets();
         var outcome = timeline.await(admin.storage(node, query));
         trace(query.toString(), outcome);
-        if (outcome.found() instanceof StorageAnswer.Discarded discarded && discarded.missing() > 0)
-            giveUp(query.topic());
+        long givenUp = checker.givenUpOffsets() - before;
+        if (outcome.found() instanceof StorageAnswer.Discarded discarded && givenUp > discarded.missing())
+            throw new InvariantViolation(
+                    "O10", "%s gives up %d offsets, but answers %s".formatted(query, givenUp, discarded));
         return outcome.isOk();
-    }
-
-    /// The operator accepts the loss of uploaded records. The answer does not say which.
-    private void giveUp(String topic) {
-        var image = site.image();
-        var id = image.topic(topic).orElseThrow().id();
-        image.remoteLogs()
-                .ofTopic(id)
-                .forEach((index, log) -> checker.onRecordsDeleted(new PartitionId(id, index), log.endOffset()));
     }
 
     /// What `millrace storage status` says about the first node.

@@ -40,6 +40,13 @@ class RestoreMutationTest {
                         "tiering.restore.IntactLogSearch",
                         "isComplete",
                         new ReturnValue(true),
+                        25),
+                new Mutation(
+                        "give up offsets without saying so",
+                        "O10",
+                        "tiering.lead.Repair",
+                        "lostOffsets",
+                        new EmptyBody(),
                         25));
     }
 
