@@ -1,5 +1,6 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.log.EpochHistory;
 import io.millrace.metadata.image.ObjectId;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.Promise;
@@ -10,6 +11,7 @@ import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.format.Manifest;
+import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.read.Adoption;
 import io.millrace.tiering.read.Leftovers;
 import io.millrace.tiering.read.NamedObjects;
@@ -36,6 +38,11 @@ final class Inventory {
     private final List<Listing.Entry> retired = new ArrayList<>();
     private final List<Listing.Entry> foreign = new ArrayList<>();
     private Optional<StoredObjects.Contents> named = Optional.empty();
+
+    /// The leader epochs of the offsets before [#storedEnd]. The log knows the later epochs.
+    private EpochHistory storedEpochs = new EpochHistory();
+
+    private long storedEnd;
     private Set<ObjectId> missing = Set.of();
     private boolean hasUnknownRecords;
     private boolean awaitsUpload;
@@ -56,12 +63,25 @@ final class Inventory {
         return StoreResult.then(StoreResult.then(listed, inventory::compare), _ -> inventory.confirm(replaceableMs));
     }
 
+    /// What an inventory would find after a repair, apart from the objects that the repair writes.
+    static Promise<StoreResult<Inventory>> preview(StoreAccess access, Leadership leadership, Repair repair) {
+        var inventory = new Inventory(access, leadership, leadership.ids().count());
+        inventory.storedEpochs = EpochHistory.of(repair.epochs());
+        inventory.storedEnd = repair.endOffset();
+        var kept = NamedObjects.of(repair.objects().stream().map(RemoteObject::id));
+        return StoreResult.then(inventory.stored.list(), listed -> inventory.classifyUnnamed(listed, kept))
+                .map(result -> result.map(_ -> inventory));
+    }
+
     private Promise<StoreResult<Boolean>> loadNamed() {
         var summary = remote.objects();
         if (summary == null) return Steps.done();
         return stored.contents(summary.manifest())
                 .map(result -> result.map(contents -> {
                     named = contents;
+                    contents.ifPresent(found ->
+                            storedEpochs = EpochHistory.of(found.manifest().epochs()));
+                    storedEnd = remote.endOffset();
                     return true;
                 }));
     }
@@ -70,21 +90,23 @@ final class Inventory {
         if (lacksManifest()) return Steps.done();
         var needed = Manifest.objectsFrom(
                 named.map(StoredObjects.Contents::objects).orElse(List.of()), remote.startOffset());
-        var ids = NamedObjects.of(named);
+        return StoreResult.then(stored.missing(needed, listed), absent -> {
+            missing = absent;
+            return classifyUnnamed(listed, NamedObjects.of(named));
+        });
+    }
+
+    private Promise<StoreResult<Boolean>> classifyUnnamed(Map<String, Long> listed, NamedObjects ids) {
         var unnamed = listed.entrySet().stream()
                 .map(entry -> new Listing.Entry(entry.getKey(), entry.getValue()))
                 .filter(entry -> !ids.contains(idOf(entry)))
                 .toList();
-        return StoreResult.then(stored.missing(needed, listed), absent -> {
-            missing = absent;
-            boolean areAllOwn =
-                    unnamed.stream().allMatch(entry -> leadership.ids().contains(idOf(entry)));
-            return StoreResult.then(
-                    areAllOwn
-                            ? Promise.completed(StoreResult.of(Adoption.NONE))
-                            : new Leftovers(access).adoptionOf(leadership.id()),
-                    adoption -> Steps.forEach(unnamed, entry -> classify(entry, adoption)));
-        });
+        boolean areAllOwn = unnamed.stream().allMatch(entry -> leadership.ids().contains(idOf(entry)));
+        return StoreResult.then(
+                areAllOwn
+                        ? Promise.completed(StoreResult.of(Adoption.NONE))
+                        : new Leftovers(access).adoptionOf(leadership.id()),
+                adoption -> Steps.forEach(unnamed, entry -> classify(entry, adoption)));
     }
 
     private Promise<StoreResult<Boolean>> classify(Listing.Entry entry, Adoption adoption) {
@@ -118,8 +140,8 @@ final class Inventory {
         long last = other.lastObject().offsets().end() - 1;
         if (last >= partition.logEndOffset()) return false;
         awaitsUpload |= last >= remote.endOffset() && partition.tiers().isCopying();
-        int epoch = named.isPresent() && last < remote.endOffset()
-                ? named.get().manifest().epochOf(last)
+        int epoch = last < storedEnd
+                ? storedEpochs.epochOf(last)
                 : partition.tiers().epochOf(last);
         return last < partition.logStartOffset()
                 || epoch < 0

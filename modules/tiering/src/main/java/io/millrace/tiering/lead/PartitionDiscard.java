@@ -25,15 +25,14 @@ record PartitionDiscard(WriteContext context, Leadership leadership, Permits tra
                 inventory(),
                 inventory -> inventory.isComplete()
                         ? delete(inventory, 0)
-                        : StoreResult.then(
-                                Repair.plan(context.access(), leadership), repair -> repair(inventory, repair)));
+                        : StoreResult.then(Repair.plan(context.access(), leadership), this::repair));
     }
 
     private Promise<StoreResult<Inventory>> inventory() {
         return Inventory.take(context.access(), leadership, leadership.ids().count());
     }
 
-    private Promise<StoreResult<StorageAnswer.Discarded>> repair(Inventory before, Repair repair) {
+    private Promise<StoreResult<StorageAnswer.Discarded>> repair(Repair repair) {
         long lost = repair.lostOffsets();
         if (lost > 0 && !query.includesMissing())
             return Promise.completed(StoreResult.failed(
@@ -42,7 +41,9 @@ record PartitionDiscard(WriteContext context, Leadership leadership, Permits tra
                                     + " `millrace storage verify` names; or save what other objects have with `millrace topic restore NAME --as NEW`,"
                                     + " and give the rest up with --missing")
                             .formatted(lost, leadership.name())));
-        if (query.isDryRun()) return delete(before, lost);
+        if (query.isDryRun())
+            return StoreResult.then(
+                    Inventory.preview(context.access(), leadership, repair), after -> delete(after, lost));
         context.garbage().forget(Set.of(leadership.id()));
         var repaired = StoreResult.then(new Upload(context, leadership, transfers).run(repair), _ -> inventory());
         return StoreResult.then(

@@ -3,6 +3,7 @@ package io.millrace.tiering.read;
 import io.millrace.metadata.image.ObjectId;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The ids of a manifest, of its pages and of the objects that it lists, in eight bytes each.
 public final class NamedObjects {
@@ -16,11 +17,11 @@ public final class NamedObjects {
 
     /// @param contents empty if there is no manifest
     public static NamedObjects of(Optional<StoredObjects.Contents> contents) {
-        return new NamedObjects(contents.stream()
-                .flatMap(StoredObjects.Contents::ids)
-                .mapToLong(ObjectId::nonce)
-                .sorted()
-                .toArray());
+        return of(contents.stream().flatMap(StoredObjects.Contents::ids));
+    }
+
+    public static NamedObjects of(Stream<ObjectId> ids) {
+        return new NamedObjects(ids.mapToLong(ObjectId::nonce).sorted().toArray());
     }
 
     public boolean contains(ObjectId id) {
