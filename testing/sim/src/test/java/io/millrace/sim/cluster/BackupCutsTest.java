@@ -1,6 +1,7 @@
 package io.millrace.sim.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.model.record.BatchBuilder;
@@ -74,6 +75,18 @@ class BackupCutsTest {
 
         delayUntilCopied(first);
         cluster.await("the deletion", () -> parts().size() == 1 && !parts().equals(first));
+    }
+
+    @Test
+    void delayedRecordsThatTheStoreHasLostAreCopiedAgain() {
+        cluster.createTopic("reminders", "delivery.delay=on", "delivery.delay.ms=3600000");
+        delayUntilCopied(List.of());
+        cluster.runFor(1_000);
+        var lost = cluster.bucket.peek(parts().getFirst());
+        parts().forEach(cluster.bucket::lose);
+
+        cluster.await("a new copy", () -> !parts().isEmpty());
+        assertArrayEquals(lost, cluster.bucket.peek(parts().getFirst()));
     }
 
     /// The first attempt may fail, because it creates the log.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.metadata.controller.TopicCommand.DeleteTopics;
 import io.millrace.metadata.controller.TopicCommand.TopicRef;
+import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.sim.store.StoreFault;
@@ -84,23 +85,50 @@ class HeldDeletionTest {
         assertEquals(List.of(3L, 4L), cluster.client.readAll("orders", 0));
     }
 
-    @Test
-    void aDiscardUploadsAgainWhatTheDiskHas() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDiscardUploadsAgainWhatTheDiskHas(boolean isPaused) {
         var cluster = cluster(0);
         cluster.set("orders", "local.retention.ms", "3600000");
         cluster.settle();
         var olderBucket = cluster.bucket.contents().tailMap(ObjectKeys.TOPICS);
         cluster.write("orders", 2);
         cluster.settle();
+        if (isPaused) {
+            cluster.set("orders", "local.retention.ms", "-2");
+            cluster.set("orders", "remote.log.copy.disable", "true");
+            cluster.await(
+                    "uploads are paused",
+                    () -> !cluster.leader("orders").tiers().isCopying());
+        }
         cluster.stopChecks();
         cluster.objects().forEach(cluster.bucket::lose);
         olderBucket.forEach(cluster.bucket::receive);
 
         assertEquals(StoreResult.of(new StorageAnswer.Discarded(1, 0, 0, 0)), discard(cluster, false));
+        cluster.set("orders", "remote.log.copy.disable", "false");
         cluster.set("orders", "local.retention.ms", "0");
         cluster.awaitCold("orders");
         cluster.runFor(2_000);
         assertEquals(List.of(0L, 1L, 2L, 3L, 4L), cluster.client.readAll("orders", 0));
+    }
+
+    @Test
+    void objectsFromBeforeACompactionAreCompactedAgainAfterARepair() {
+        var cluster = new TieredCluster();
+        cluster.createTopic("orders", "cleanup.policy=compact", "min.compaction.lag.ms=3600000");
+        for (var key : List.of("a", "a", "b")) cluster.write("orders", new BatchBuilder(), key);
+        cluster.awaitCold("orders");
+        var olderBucket = cluster.bucket.contents().tailMap(ObjectKeys.TOPICS);
+        cluster.set("orders", "min.compaction.lag.ms", "0");
+        cluster.await("a compaction", () -> cluster.remote("orders").firstLocalOffset() == 3);
+        cluster.stopChecks();
+        cluster.objects().forEach(cluster.bucket::lose);
+        olderBucket.forEach(cluster.bucket::receive);
+
+        assertEquals(StoreResult.of(new StorageAnswer.Discarded(1, 0, 0, 0)), discard(cluster, false));
+        cluster.runFor(3_000);
+        assertEquals(List.of(1L, 2L), cluster.client.readAll("orders", 0));
     }
 
     private static StoreResult<StorageAnswer.Discarded> discard(TieredCluster cluster, boolean includesMissing) {

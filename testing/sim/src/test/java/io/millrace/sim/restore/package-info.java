@@ -1,0 +1,5 @@
+/// Directed tests of restores, on simulated clusters.
+@NullMarked
+package io.millrace.sim.restore;
+
+import org.jspecify.annotations.NullMarked;
