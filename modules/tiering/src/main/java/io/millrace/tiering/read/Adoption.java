@@ -67,9 +67,13 @@ public final class Adoption {
         });
     }
 
+    boolean exists() {
+        return numbers.length > 0;
+    }
+
     /// Whether an earlier cluster has written the object, and the restore has not adopted it.
     public boolean excludes(ObjectId id) {
-        return numbers.length > 0
+        return exists()
                 && id.leaderEpoch() < numbers[0]
                 && Arrays.binarySearch(numbers, 1, numbers.length, id.nonce()) < 0;
     }

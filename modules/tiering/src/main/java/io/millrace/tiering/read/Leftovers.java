@@ -38,7 +38,8 @@ public final class Leftovers {
         this.access = access;
     }
 
-    /// Notes the topics that were deleted before the restored backup. An earlier backup may still have them.
+    /// Notes the topics whose objects stay unless an [Adoption] says otherwise: the restored topics, whose adoptions
+    /// a copy of the bucket may lack, and the topics that were deleted before, which an earlier backup may have.
     /// The note also has a zero, so every restore leaves a note.
     public static Promise<StoreResult<Boolean>> keepTopics(
             Stream<Uuid> topics, ObjectStore store, Executor loop, String clusterId) {
@@ -56,11 +57,10 @@ public final class Leftovers {
         return StoreResult.then(topics, kept -> {
             keptTopics = kept;
             if (kept.length == 0) return withoutNotes();
-            return Arrays.binarySearch(kept, owner.topicId().getLeastSignificantBits()) >= 0
-                    ? Promise.completed(StoreResult.of(NOTHING_ADOPTED))
-                    : Adoption.read(
-                            new StoredObjects(access.store(), access.loop(), owner),
-                            access.image().clusterId());
+            boolean isKept = Arrays.binarySearch(kept, owner.topicId().getLeastSignificantBits()) >= 0;
+            var stored = new StoredObjects(access.store(), access.loop(), owner);
+            return Adoption.read(stored, access.image().clusterId())
+                    .map(result -> result.map(found -> isKept && !found.exists() ? NOTHING_ADOPTED : found));
         });
     }
 

@@ -94,8 +94,9 @@ public record RestorePlan(
         var deleted = backup.image().records().stream()
                 .flatMap(record ->
                         record instanceof MetadataRecord.TopicTombstone(var topic) ? Stream.of(topic) : Stream.empty());
+        var restored = logs.keySet().stream().map(PartitionId::topicId).distinct();
         return StoreResult.then(
-                Leftovers.keepTopics(deleted, store, loop, clusterId),
+                Leftovers.keepTopics(Stream.concat(deleted, restored), store, loop, clusterId),
                 _ -> Steps.forEachConcurrently(
                         List.copyOf(logs.values()),
                         Reconciliation.LOGS_AT_A_TIME,

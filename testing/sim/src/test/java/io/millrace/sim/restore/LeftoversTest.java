@@ -14,7 +14,6 @@ import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -57,7 +56,7 @@ class LeftoversTest {
         leftovers = objectsOf(1);
         life.end();
         life.timeline.runFor(1_500);
-        lose(ObjectKeys.BACKUPS);
+        lose("backups/.*");
         earlier.forEach(bucket::receive);
 
         life = newLife(first.newSite(random.split()));
@@ -78,10 +77,10 @@ class LeftoversTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theyOutliveTheirTopic(boolean areNotesLost) {
+    @ValueSource(strings = {"nothing", "notes/.*", "notes/.*/kept", "notes/.*/adopted"})
+    void theyOutliveTheirTopicAlthoughTheStoreHasLost(String keys) {
         var prefix = ObjectKeys.prefix(partition(1));
-        if (areNotesLost) lose(ObjectKeys.NOTES);
+        lose(keys);
         life.deleteTopic(TOPIC);
         life.timeline.runFor(SWEEP_MS);
         assertEquals(leftovers, bucket.keys(prefix));
@@ -151,7 +150,7 @@ class LeftoversTest {
         return Set.copyOf(bucket.keys(ObjectKeys.prefix(partition(index))));
     }
 
-    private void lose(String prefix) {
-        List.copyOf(bucket.keys(prefix)).forEach(bucket::lose);
+    private void lose(String pattern) {
+        bucket.contents().keySet().stream().filter(key -> key.matches(pattern)).forEach(bucket::lose);
     }
 }
