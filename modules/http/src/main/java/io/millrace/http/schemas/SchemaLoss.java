@@ -4,18 +4,44 @@ import io.millrace.metadata.controller.RecoveredMetadata;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.link.MirrorState;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 
-/// Tells from the metadata whether the topic `_schemas` may lack schemas whose ids clients have got.
+/// Tells whether the topic `_schemas` may lack schemas whose ids clients have got. Thread-safe.
 final class SchemaLoss {
 
-    private SchemaLoss() {}
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    private final BooleanSupplier isChecked;
+    private final long deadlineNs;
+    private final String uncheckedHistory = "unchecked/" + Uuid.randomUuid();
+
+    /// @param isChecked whether the metadata was compared with the backups; until then it may be from a snapshot
+    /// @param maxWait   for that comparison, from now on
+    SchemaLoss(BooleanSupplier isChecked, Duration maxWait) {
+        this.isChecked = isChecked;
+        this.deadlineNs = System.nanoTime() + maxWait.toNanos();
+    }
+
+    boolean isChecked() {
+        return isChecked.getAsBoolean();
+    }
+
+    /// Waits for the comparison, so that an ordinary start skips no ids.
+    void awaitCheck() throws InterruptedException {
+        while (!isChecked() && System.nanoTime() - deadlineNs < 0) Thread.sleep(POLL_INTERVAL);
+    }
 
     /// Empty if nothing can be lost. Otherwise a text that differs after each further loss: the metadata does not
     /// count losses, but each begins a leader epoch.
     ///
     /// @param hasUsedIds if not, the whole topic may have been lost, which only other topics show
-    static Optional<String> history(ClusterImage image, boolean hasUsedIds) {
+    Optional<String> history(Supplier<ClusterImage> images, boolean hasUsedIds) {
+        if (!isChecked()) return Optional.of(uncheckedHistory);
+        var image = images.get();
         return image.topic(SchemaTopic.NAME)
                 .filter(schemas -> wasTruncated(image, schemas)
                         || (hasUsedIds

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -101,6 +102,7 @@ public final class SchemaStore {
     private final KafkaSession node;
     private final SchemaAppends appends;
     private final String version;
+    private final SchemaLoss loss;
     private final Duration timeout;
     private final long maxBytes;
     private final SharedSchemas schemas = new SharedSchemas();
@@ -120,13 +122,21 @@ public final class SchemaStore {
 
     /// @param node    sends requests with the rights of this node
     /// @param version of the product
-    public SchemaStore(KafkaSession node, SchemaAppends appends, String version) {
-        this(node, appends, version, TIMEOUT, MAX_BYTES);
+    /// @param areIdsChecked whether the node has looked for backups that are newer than its disk; thread-safe
+    public SchemaStore(KafkaSession node, SchemaAppends appends, String version, BooleanSupplier areIdsChecked) {
+        this(node, appends, version, areIdsChecked, TIMEOUT, MAX_BYTES);
     }
 
     /// @param timeout  of a request without a leader of the topic
     /// @param maxBytes that schemas and settings may take before requests cannot add any
-    SchemaStore(KafkaSession node, SchemaAppends appends, String version, Duration timeout, long maxBytes) {
+    SchemaStore(
+            KafkaSession node,
+            SchemaAppends appends,
+            String version,
+            BooleanSupplier areIdsChecked,
+            Duration timeout,
+            long maxBytes) {
+        this.loss = new SchemaLoss(areIdsChecked, timeout.dividedBy(2));
         this.node = node;
         this.timeout = timeout;
         this.maxBytes = maxBytes;
@@ -138,7 +148,12 @@ public final class SchemaStore {
     /// any node see it.
     public RegistryReply handle(RegistryRequest request, RegistryAccess access) throws InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
+        boolean wasChecked = loss.isChecked();
         var decided = decide(request, access, null, deadlineNs);
+        if (!wasChecked && !decided.reply().records().isEmpty()) {
+            loss.awaitCheck();
+            decided = decide(request, access, null, deadlineNs);
+        }
         if (decided.reply().records().isEmpty()) return decided.reply();
         writeLock.lockInterruptibly();
         try {
@@ -221,7 +236,7 @@ public final class SchemaStore {
 
     private RegistryReply answer(SchemaRegistry registry, RegistryRequest request, RegistryAccess access) {
         int seconds = SkippedEpochs.clockSeconds(System.currentTimeMillis());
-        return SchemaLoss.history(node.image(), registry.hasUsedIds())
+        return loss.history(node::image, registry.hasUsedIds())
                 .map(history -> registry.handleAfterLoss(request, access, history, seconds))
                 .orElseGet(() -> registry.handle(request, access));
     }

@@ -30,7 +30,7 @@ class SchemaApiTest {
     void clientsThatDoNotSendTheirBodiesDoNotKeepOthersWaiting() throws Exception {
         var topic = new SchemasInMemory();
         var opened = new CountDownLatch(SLOW_CLIENTS);
-        var store = new SchemaStore(topic, topic, "1.0");
+        var store = new SchemaStore(topic, topic, "1.0", () -> true);
         var api = new SchemaApi(
                 _ -> {
                     opened.countDown();
@@ -65,7 +65,7 @@ class SchemaApiTest {
             strings = {"", "Authorization:\r\n", "Authorization: \t \r\n", "Authorization:\r\nAuthorization: x\r\n"})
     void anEmptyAuthorizationHeaderDoesNotLetAnotherSiteIn(String authorization) throws IOException {
         var topic = new SchemasInMemory();
-        var api = new SchemaApi(_ -> topic, new SchemaStore(topic, topic, "1.0"), null);
+        var api = new SchemaApi(_ -> topic, new SchemaStore(topic, topic, "1.0", () -> true), null);
         try (var listener = HttpListener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, 10)) {
             listener.handle("/", api::handle);
             listener.start();

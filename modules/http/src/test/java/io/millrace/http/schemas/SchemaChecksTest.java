@@ -22,7 +22,7 @@ class SchemaChecksTest {
     private static final Finding MATCHING = new Finding.Matching();
 
     private final SchemasInMemory topic = new SchemasInMemory();
-    private final SchemaStore store = new SchemaStore(topic, topic, "1.0");
+    private final SchemaStore store = new SchemaStore(topic, topic, "1.0", () -> true);
     private final SchemaChecks checks = new SchemaChecks(store);
 
     private void register(String subject, String schema) throws InterruptedException {

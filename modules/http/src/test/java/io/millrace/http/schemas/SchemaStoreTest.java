@@ -17,13 +17,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SchemaStoreTest {
 
     private final SchemasInMemory topic = new SchemasInMemory();
-    private final SchemaStore first = new SchemaStore(topic, topic, "1.0");
-    private final SchemaStore second = new SchemaStore(topic, topic, "1.0");
+    private final SchemaStore first = new SchemaStore(topic, topic, "1.0", () -> true);
+    private final SchemaStore second = new SchemaStore(topic, topic, "1.0", () -> true);
 
     private static RegistryReply send(SchemaStore node, String method, String path, String body)
             throws InterruptedException {
@@ -38,6 +39,23 @@ class SchemaStoreTest {
     private static String idIn(RegistryReply reply) {
         assertEquals(200, reply.status(), reply.body());
         return reply.body().replaceAll(".*\"id\":([0-9]+).*", "$1");
+    }
+
+    @Test
+    void idsAreSkippedOnceIfTheBackupsCannotBeChecked() throws InterruptedException {
+        register(first, "a", "A");
+        var unchecked = new SchemaStore(topic, topic, "1.0", () -> false, Duration.ofMillis(200), 1 << 20);
+        int id = Integer.parseInt(idIn(register(unchecked, "b", "B")));
+        assertTrue(id > 10_000, "id " + id);
+        assertEquals("" + (id + 1), idIn(register(unchecked, "c", "C")));
+    }
+
+    @Test
+    void aNewSchemaWaitsForTheCheckOfTheBackups() throws InterruptedException {
+        register(first, "a", "A");
+        var polls = new AtomicInteger();
+        var starting = new SchemaStore(topic, topic, "1.0", () -> polls.incrementAndGet() > 5);
+        assertEquals("2", idIn(register(starting, "b", "B")));
     }
 
     @Test
@@ -173,7 +191,7 @@ class SchemaStoreTest {
 
     @Test
     void withoutTheTopicOnlyWhatIsKnownIsAnswered() throws InterruptedException {
-        var first = new SchemaStore(topic, topic, "1.0", Duration.ofMillis(500), 1 << 20);
+        var first = new SchemaStore(topic, topic, "1.0", () -> true, Duration.ofMillis(500), 1 << 20);
         register(first, "a", "A");
         topic.canBeRead = false;
         assertEquals("1", idIn(send(first, "GET", "/subjects/a/versions/1", "")));
@@ -187,7 +205,7 @@ class SchemaStoreTest {
 
     @Test
     void settingsCountAsMuchAsSchemas() throws InterruptedException {
-        var first = new SchemaStore(topic, topic, "1.0", Duration.ofSeconds(5), 10_000);
+        var first = new SchemaStore(topic, topic, "1.0", () -> true, Duration.ofSeconds(5), 10_000);
         String large = "{\"defaultMetadata\":{\"properties\":{\"a\":\"" + "b".repeat(10_000) + "\"}}}";
         assertEquals(200, send(first, "PUT", "/config/a", large).status());
         assertEquals(500, send(first, "PUT", "/config/b", large).status());

@@ -126,7 +126,12 @@ public final class RestApiStartup {
 
     /// @param appends appends to the topic of the registry
     public SchemaStore schemaStore(SchemaAppends appends) {
-        return new SchemaStore(nodeSession("schemas", ""), appends, BuildInfo.CURRENT.version());
+        var tiering = broker.tiering();
+        return new SchemaStore(
+                nodeSession("schemas", ""),
+                appends,
+                BuildInfo.CURRENT.version(),
+                () -> tiering == null || tiering.backups().newer().areIdsChecked());
     }
 
     public SchemaApi schemaApi(KafkaSessions sessions, SchemaStore store) {

@@ -33,6 +33,9 @@ public final class NewerBackups {
 
     private long foundNs;
 
+    /// Written by the first loop, read by the threads of the schema registry.
+    private volatile boolean areIdsChecked;
+
     NewerBackups(StoreAccess access, StoredBackups stored, IdSkip ids) {
         this.access = access;
         this.stored = stored;
@@ -51,7 +54,19 @@ public final class NewerBackups {
                     StoreFailure.Kind.UNAVAILABLE, access.check().status().problem()));
         var compared = StoreResult.then(stored.listOf(access.image().clusterId()), this::newerOf)
                 .map(result -> result.map(this::report));
-        return StoreResult.then(compared, newer -> ids.onCompared(newer).map(result -> result.map(_ -> newer)));
+        return StoreResult.then(
+                compared,
+                newer -> ids.onCompared(newer)
+                        .map(result -> result.map(_ -> {
+                            areIdsChecked = true;
+                            return newer;
+                        })));
+    }
+
+    /// Whether this node has looked for newer backups since its start, and has skipped their ids. A read-only
+    /// cluster has no backups of its own. Any thread.
+    public boolean areIdsChecked() {
+        return areIdsChecked || access.config().isReadOnly();
     }
 
     private Promise<StoreResult<List<BackupKey>>> newerOf(List<BackupKey> keys) {
