@@ -155,8 +155,7 @@ public final class TopicRestore {
                 planned,
                 plan -> StoreResult.then(
                         copy.run(plan, target),
-                        logs -> restoreGroups(plan.backup(), id)
-                                .flatMap(_ -> StoreResult.then(fill(source, logs), _ -> finish(source, plan)))));
+                        logs -> restoreGroups(plan.backup(), id).flatMap(_ -> finish(source, plan, logs))));
     }
 
     /// The order, retries and dead-letter topic of a queue are settings of its group.
@@ -176,8 +175,8 @@ public final class TopicRestore {
         }
     }
 
-    /// Delayed records come last, when their partitions have leaders.
-    private Promise<StoreResult<Boolean>> finish(TopicSource source, RestorePlan plan) {
+    /// The topic gets its leaders after its delayed records, since the restore cannot be repeated from then on.
+    private Promise<StoreResult<Boolean>> finish(TopicSource source, RestorePlan plan, List<RestoredLog> logs) {
         plan.findings().warnings().forEach(this::warn);
         if (!plan.findings().rolledBackTopics().isEmpty())
             warn("the topic ends before its last upload, so that transactions are whole");
@@ -190,17 +189,11 @@ public final class TopicRestore {
                         || origin.image().topic(TopicNameRules.DELAYED_RECORDS).isEmpty()
                 ? Promise.completed(StoreResult.of(plan))
                 : plan(origin, source.topic().id());
-        return StoreResult.then(owing, owed -> {
-                    owed.findings().warnings().forEach(this::warn);
-                    return retry(() -> backups.restoreDelayed(owed.backup(), _ -> target), access.nowNs());
-                })
-                .flatMap(result -> {
-                    if (result instanceof StoreResult.Failed<Boolean>(var failure))
-                        warn(
-                                "delayed records are missing (%s). To get them, delete the topic, and restore it with --at %s"
-                                        .formatted(failure.message(), Instant.ofEpochMilli(backup.wallMs())));
-                    return warnOfSchemas(backup);
-                });
+        var delayed = StoreResult.then(owing, owed -> {
+            owed.findings().warnings().forEach(this::warn);
+            return retry(() -> backups.restoreDelayed(owed.backup(), _ -> target), access.nowNs());
+        });
+        return StoreResult.then(StoreResult.then(delayed, _ -> fill(source, logs)), _ -> warnOfSchemas(backup));
     }
 
     private Promise<StoreResult<RestorePlan>> plan(Backup backup, Uuid id) {

@@ -33,8 +33,10 @@ record TopicSource(Backup backup, Topic topic, @Nullable Backup origin) {
     TopicCommand.CreateTopics creation(String name, StoreAccess access) {
         var image = access.image();
         var settings = settings(access.context().topicValues().apply(image, ""));
+        // an earlier attempt may have stored delayed records by another plan; they are dropped with its topic
+        long attempt = settings.containsKey(TopicSettings.DELIVERY_DELAY.name()) ? access.randomNumber() : 0;
         var id = ReservedTopics.newId(
-                Objects.hash(topic.id(), topic.partitions().size(), settings), access.randomNumber());
+                Objects.hash(topic.id(), topic.partitions().size(), settings, attempt), access.randomNumber());
         var ownFactor = settings.remove(TopicSettings.REPLICATION_FACTOR.name());
         int factor = ownFactor == null
                 ? -1
