@@ -34,6 +34,7 @@ public final class ConsumedRecords {
         this.slowest = slowest.orElse(null);
         long end = Math.min(slowest.map(GroupPosition::offset).orElse(0L), partition.lastStableOffset());
         end = Math.min(end, partition.mirror().firstNeededOffset());
+        end = Math.min(end, partition.deletions().input().deletionLimit());
         if (end <= partition.logStartOffset()) return;
         try {
             partition.deletions().deleteBefore(end);

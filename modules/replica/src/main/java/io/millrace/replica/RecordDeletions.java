@@ -19,12 +19,19 @@ public final class RecordDeletions {
     private final ShardReplication replication;
     private final OffsetWaiters<Errors> waiters = new OffsetWaiters<>(0);
     private final ConsumedRecords consumed;
+    private final RestorableInput input;
 
     RecordDeletions(Partition partition, Log log, ShardReplication replication) {
         this.partition = partition;
         this.log = log;
         this.replication = replication;
         this.consumed = new ConsumedRecords(partition);
+        this.input = new RestorableInput(partition, replication);
+    }
+
+    /// What a restore needs of the deleted records.
+    public RestorableInput input() {
+        return input;
     }
 
     /// Deletion by `retention.consumers`.

@@ -96,7 +96,7 @@ class NewerBackupScenario {
     }
 
     /// Unlike `Files.walk`, this does not fail if a file is deleted meanwhile.
-    private static Stream<String> filesIn(File file) {
+    static Stream<String> filesIn(File file) {
         var children = file.listFiles();
         return children == null
                 ? Stream.of(file.getPath())

@@ -79,26 +79,34 @@ public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsReque
                 context,
                 topic,
                 index,
-                (_, partition) -> {
-                    var result = delete(context, partition, requested);
-                    if (result.errorCode() != Errors.NONE.code()) return Promise.completed(result);
-                    return partition
-                            .deletions()
-                            .whenDeletedOnReplicas(result.lowWatermark(), timeoutMs)
-                            .map(code -> code == Errors.NONE ? result : refused(index, context.countError(code)));
-                },
+                (_, partition) -> uploadAndDelete(context, partition, requested, timeoutMs),
                 code -> refused(index, code));
     }
 
-    private static DeleteRecordsPartitionResult delete(
-            RequestContext context, Partition partition, DeleteRecordsPartition requested) {
+    private static Promise<DeleteRecordsPartitionResult> uploadAndDelete(
+            RequestContext context, Partition partition, DeleteRecordsPartition requested, int timeoutMs) {
         int index = requested.partitionIndex();
+        var deletions = partition.deletions();
+        long offset = requested.offset() == -1 ? partition.highWatermark() : requested.offset();
+        boolean isValid = partition.isLeader() && deletions.areAllowed() && offset <= partition.highWatermark();
+        var uploaded = isValid ? deletions.input().upload(offset, timeoutMs) : Promise.completed(false);
+        return uploaded.flatMap(_ -> {
+            var result = delete(context, partition, index, offset);
+            if (result.errorCode() != Errors.NONE.code()) return Promise.completed(result);
+            return deletions
+                    .whenDeletedOnReplicas(result.lowWatermark(), timeoutMs)
+                    .map(code -> code == Errors.NONE ? result : refused(index, context.countError(code)));
+        });
+    }
+
+    private static DeleteRecordsPartitionResult delete(
+            RequestContext context, Partition partition, int index, long offset) {
         if (!partition.isLeader()) return refused(index, context.countError(Errors.NOT_LEADER_OR_FOLLOWER));
         if (!partition.deletions().areAllowed()) return refused(index, context.countError(Errors.POLICY_VIOLATION));
         try {
             return partition
                     .deletions()
-                    .deleteBefore(requested.offset())
+                    .deleteBefore(offset)
                     .map(start -> new DeleteRecordsPartitionResult()
                             .setPartitionIndex(index)
                             .setLowWatermark(start))

@@ -19,7 +19,6 @@ import io.millrace.tiering.cut.CutSample;
 import io.millrace.wire.CutField;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
@@ -47,32 +46,29 @@ public final class CutHandler implements ApiHandler<ListTransactionsRequestData,
         Promise<byte[]> answer = switch (CutCodec.request(new FieldReader(field.get()))) {
             case CutRequest.Hold(long id) ->
                 transactions.holdCommits(caller, id).map(CutCodec::encode);
-            case CutRequest.Sample(var settledEnds) ->
-                sampleAll(caller, settledEnds).map(CutCodec::encode);
+            case CutRequest.Sample sample -> sampleAll(caller, sample).map(CutCodec::encode);
             case CutRequest.Release(long id) ->
                 transactions.releaseCommits(caller, id).map(CutCodec::encode);
         };
         return answer.map(bytes -> CutField.add(bytes, new ListTransactionsResponseData()));
     }
 
-    private Promise<CutSample> sampleAll(Shard caller, Map<PartitionId, Long> settledEnds) {
+    private Promise<CutSample> sampleAll(Shard caller, CutRequest.Sample request) {
         return Promise.allOf(shards.all().stream()
                         .map(shard -> shards.call(
-                                shard,
-                                caller,
-                                _ -> Promise.completed(sample(shard, settledEnds)),
-                                () -> CutSample.NONE))
+                                shard, caller, _ -> Promise.completed(sample(shard, request)), () -> CutSample.NONE))
                         .toList())
                 .map(CutSample::union);
     }
 
     /// Runs on the loop of `shard`.
-    private CutSample sample(Shard shard, Map<PartitionId, Long> settledEnds) {
+    private CutSample sample(Shard shard, CutRequest.Sample request) {
         var partitions = new LinkedHashMap<PartitionId, CutSample.OfPartition>();
         var delayLogs = new TreeMap<Integer, OffsetRange>();
         for (var partition : shard.partitions()) {
             if (partition.isOffline() || !partition.hasAllCommittedRecords()) continue;
-            partition.tiers().onSettled(settledEnds.getOrDefault(partition.id(), 0L));
+            partition.tiers().onSettled(request.settledEnds().getOrDefault(partition.id(), 0L));
+            partition.deletions().input().onSettled(request.settledStarts().getOrDefault(partition.id(), 0L));
             if (partition.tiers().mayBeTiered()) partitions.put(partition.id(), sample(partition));
             else if (partition.topic().equals(TopicNameRules.DELAYED_RECORDS))
                 delayLogs.put(

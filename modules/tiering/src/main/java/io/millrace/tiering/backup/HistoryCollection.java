@@ -91,7 +91,14 @@ final class HistoryCollection {
         before.cuts()
                 .positions()
                 .forEach((id, position) -> settledEnds.put(id, Math.min(position.stableEnd(), rollback.stableEnd(id))));
-        return new CutRequest.Sample(settledEnds);
+        var settledStarts = new LinkedHashMap<PartitionId, Long>();
+        for (var id : Backup.partitions(previous.image(), _ -> true)) {
+            var log = previous.image().remoteLogs().of(id);
+            var objects = log.objects();
+            if (objects != null && objects.offsets().first() < log.startOffset())
+                settledStarts.put(id, Math.min(log.startOffset(), rollback.inputStart(id)));
+        }
+        return new CutRequest.Sample(settledEnds, settledStarts);
     }
 
     /// Without an earlier cut, the history begins with this cut.

@@ -60,7 +60,7 @@ final class RecentHistoryCodec {
                     out.number(offset.offset());
                     out.text(offset.metadata());
                 }));
-        CutCodec.writeByPartition(set.inputs(), out::number, out);
+        CutCodec.writeByPartition(set.inputs(), offsets -> RemoteLogCodec.write(offsets, out), out);
         out.flag(set.isSealed());
     }
 
@@ -116,7 +116,7 @@ final class RecentHistoryCodec {
                         in::text,
                         () -> in.list(
                                 () -> new CommitSet.Offset(ValueCodecs.partitionId(in), in.longNumber(), in.text()))),
-                CutCodec.byPartition(in, in::longNumber),
+                CutCodec.byPartition(in, () -> RemoteLogCodec.offsets(in)),
                 in.flag());
     }
 

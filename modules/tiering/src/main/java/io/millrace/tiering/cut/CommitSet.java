@@ -1,6 +1,7 @@
 package io.millrace.tiering.cut;
 
 import io.millrace.log.producer.TransactionPosition;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,14 +19,14 @@ import java.util.stream.IntStream;
 /// restore keeps all of them, or none.
 ///
 /// @param groups   the offsets that each group had before
-/// @param inputs   up to where the groups have consumed partitions meanwhile
+/// @param inputs   what the groups have consumed meanwhile, without the records that were deleted before
 /// @param isSealed false if a commit may have been under way at the second cut. Then no restore keeps the set, and
 ///                 it is extended to the next cut
 public record CommitSet(
         Set<Long> producers,
         Map<PartitionId, Change> partitions,
         Map<String, List<Offset>> groups,
-        Map<PartitionId, Long> inputs,
+        Map<PartitionId, OffsetRange> inputs,
         boolean isSealed) {
 
     /// A partition at both cuts.
@@ -42,7 +43,7 @@ public record CommitSet(
     }
 
     static CommitSet ofGroup(
-            Collection<Long> producers, String group, List<Offset> before, Map<PartitionId, Long> inputs) {
+            Collection<Long> producers, String group, List<Offset> before, Map<PartitionId, OffsetRange> inputs) {
         return new CommitSet(new TreeSet<>(producers), Map.of(), Map.of(group, before), inputs, false);
     }
 
@@ -88,8 +89,12 @@ public record CommitSet(
             set.partitions.forEach((id, change) -> all.partitions.merge(
                     id, change, (older, newer) -> new Change(older.before(), newer.after(), older.delayLogEnds())));
             set.groups.forEach(all.groups::putIfAbsent);
-            set.inputs.forEach((id, offset) -> all.inputs.merge(id, offset, Math::max));
+            set.inputs.forEach((id, offsets) -> all.inputs.merge(id, offsets, CommitSet::span));
         }
         return all;
+    }
+
+    static OffsetRange span(OffsetRange left, OffsetRange right) {
+        return new OffsetRange(Math.min(left.first(), right.first()), Math.max(left.end(), right.end()));
     }
 }

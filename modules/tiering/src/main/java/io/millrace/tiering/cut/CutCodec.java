@@ -29,9 +29,10 @@ public final class CutCodec {
                 out.number(HOLD);
                 out.number(id);
             }
-            case CutRequest.Sample(var settledEnds) -> {
+            case CutRequest.Sample(var settledEnds, var settledStarts) -> {
                 out.number(SAMPLE);
                 writeByPartition(settledEnds, out::number, out);
+                writeByPartition(settledStarts, out::number, out);
             }
             case CutRequest.Release(long id) -> {
                 out.number(RELEASE);
@@ -76,7 +77,7 @@ public final class CutCodec {
         int type = in.number();
         return switch (type) {
             case HOLD -> new CutRequest.Hold(in.longNumber());
-            case SAMPLE -> new CutRequest.Sample(byPartition(in, in::longNumber));
+            case SAMPLE -> new CutRequest.Sample(byPartition(in, in::longNumber), byPartition(in, in::longNumber));
             case RELEASE -> new CutRequest.Release(in.longNumber());
             default -> throw new IllegalArgumentException("unknown step of a cut: " + type);
         };

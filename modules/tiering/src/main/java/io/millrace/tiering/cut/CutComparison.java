@@ -5,6 +5,7 @@ import io.millrace.log.producer.TransactionPosition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.RemoteLogs;
+import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.tiering.access.TieringConfig;
 import java.util.ArrayList;
@@ -143,15 +144,21 @@ public final class CutComparison {
         var moved = new LinkedHashSet<>(offsets);
         before.forEach(moved::remove);
         if (moved.isEmpty()) return;
-        var inputs = new LinkedHashMap<PartitionId, Long>();
+        var firstOffsets = new HashMap<PartitionId, Long>();
+        before.forEach(offset -> firstOffsets.put(offset.partition(), offset.offset()));
+        var inputs = new LinkedHashMap<PartitionId, OffsetRange>();
         for (var offset : moved) {
             var id = new PartitionId(
                     image.sourceId(offset.partition().topicId()),
                     offset.partition().index());
             var input = cut.sample().partitions().get(id);
+            if (input == null) continue;
             // a group may commit any number, but uploads only get as far as the last stable offset
-            if (input != null)
-                inputs.merge(id, Math.min(offset.offset(), input.position().stableEnd()), Math::max);
+            long end = Math.clamp(offset.offset(), 0, input.position().stableEnd());
+            long first = Math.max(
+                    firstOffsets.getOrDefault(offset.partition(), 0L),
+                    previous.logs().of(id).startOffset());
+            if (first < end) inputs.merge(id, new OffsetRange(first, end), CommitSet::span);
         }
         changes.add(CommitSet.ofGroup(cut.sample().committers().getOrDefault(group, List.of()), group, before, inputs));
     }

@@ -11,8 +11,10 @@ public sealed interface CutRequest {
 
     /// Answered by a [CutSample].
     ///
-    /// @param settledEnds see [Rollback#stableEnd]; of the previous backup, for the partitions with transactions
-    record Sample(Map<PartitionId, Long> settledEnds) implements CutRequest {}
+    /// @param settledEnds   see [Rollback#stableEnd]; of the previous backup, for the partitions with transactions
+    /// @param settledStarts no restore needs the deleted records before these; for the partitions whose objects
+    ///                      had deleted records in the previous backup
+    record Sample(Map<PartitionId, Long> settledEnds, Map<PartitionId, Long> settledStarts) implements CutRequest {}
 
     /// Answered by whether the hold has lasted until now.
     record Release(long id) implements CutRequest {}

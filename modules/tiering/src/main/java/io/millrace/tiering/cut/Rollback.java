@@ -21,6 +21,7 @@ public final class Rollback {
     private final ToLongFunction<PartitionId> storedEnds;
     private final Map<PartitionId, CommitSet.Change> partitions = new LinkedHashMap<>();
     private final Map<String, List<CommitSet.Offset>> groups = new TreeMap<>();
+    private final Map<PartitionId, Long> inputStarts = new HashMap<>();
 
     /// The index of the interval from which on the commits of a producer, partition or group are given up.
     private final Map<Object, Integer> firstUndone = new HashMap<>();
@@ -56,7 +57,8 @@ public final class Rollback {
                 && set.partitions().entrySet().stream()
                         .allMatch(output -> isStored(
                                 output.getKey(), output.getValue().after().committedEnd()))
-                && set.inputs().entrySet().stream().allMatch(input -> input.getValue() <= stableEnd(input.getKey()));
+                && set.inputs().entrySet().stream()
+                        .allMatch(input -> input.getValue().end() <= stableEnd(input.getKey()));
     }
 
     private boolean isUndone(Object member, int interval) {
@@ -68,6 +70,7 @@ public final class Rollback {
         boolean hasMovedPartitions = moveBack(partitions, set.partitions(), interval);
         boolean hasMovedGroups = moveBack(groups, set.groups(), interval);
         set.producers().forEach(producer -> firstUndone.merge(producer, interval, Math::min));
+        set.inputs().forEach((id, offsets) -> inputStarts.merge(id, offsets.first(), Math::min));
         return hasMovedPartitions || hasMovedGroups;
     }
 
@@ -99,6 +102,11 @@ public final class Rollback {
         return undone == null || end == UNLIMITED
                 ? end
                 : Math.min(end, undone.before().stableEnd());
+    }
+
+    /// From where on the groups that go back read a partition again; [#UNLIMITED] if they do not.
+    public long inputStart(PartitionId id) {
+        return inputStarts.getOrDefault(id, UNLIMITED);
     }
 
     /// Whether a set of the interval with this index is given up.

@@ -27,6 +27,7 @@ final class Expiry {
     private final ManifestSummary summary;
     private final LogConfig config;
     private final long nowMs;
+    private final long firstKeptOffset;
 
     /// The size of the partition in both tiers, where no record counts twice.
     private long remainingBytes;
@@ -40,6 +41,7 @@ final class Expiry {
         this.change = new ManifestChange(context, leadership);
         this.before = leadership.remote();
         this.summary = summary;
+        this.firstKeptOffset = partition.deletions().input().firstKeptOffset();
         this.config = partition.tiers().logConfig();
         this.nowMs = context.access().time().nowMs();
         this.remainingBytes = totalBytes(partition, summary);
@@ -47,7 +49,7 @@ final class Expiry {
 
     /// Whether the first object is to be dropped. Needs no manifest.
     static boolean isDue(Partition partition, ManifestSummary summary, long nowMs) {
-        return summary.oldest().endOffset() <= partition.logStartOffset()
+        return summary.oldest().endOffset() <= partition.deletions().input().firstKeptOffset()
                 || hasExpired(summary.oldest(), partition.tiers().logConfig(), totalBytes(partition, summary), nowMs);
     }
 
@@ -94,8 +96,7 @@ final class Expiry {
         return context.manifests().forEachObject(leadership.id(), List.of(page), () -> true, object -> {
             var oldest = new ManifestSummary.Oldest(
                     object.offsets().end(), object.recordBytes(), object.times().lastAppendMs());
-            boolean mayGo =
-                    oldest.endOffset() <= before.startOffset() || hasExpired(oldest, config, remainingBytes, nowMs);
+            boolean mayGo = oldest.endOffset() <= firstKeptOffset || hasExpired(oldest, config, remainingBytes, nowMs);
             hasKeptObject |= !mayGo || pageCount > MAX_DROPPED_PAGES;
             if (hasKeptObject) return change.append(object);
             change.drop(object);

@@ -187,7 +187,7 @@ final class PartitionLeader {
 
     private static boolean isAllDeleted(Partition partition, ManifestSummary summary) {
         var tiers = partition.tiers();
-        return summary.offsets().end() <= partition.logStartOffset()
+        return summary.offsets().end() <= partition.deletions().input().firstKeptOffset()
                 || (tiers.settings().deletesOnDisable() && tiers.isSwitchedOff());
     }
 

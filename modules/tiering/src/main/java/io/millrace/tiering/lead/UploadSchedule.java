@@ -34,7 +34,7 @@ final class UploadSchedule {
         long offset = nextOffset(partition);
         if (offset >= partition.logEndOffset()) coveredNs = nowNs;
         if (offset >= partition.lastStableOffset()) return false;
-        if (offset < flushOffset) return true;
+        if (offset < Math.max(flushOffset, partition.deletions().input().awaitedEnd())) return true;
         var segment = partition.tiers().local().segmentAt(offset);
         boolean isComplete = segment.isClosed() && segment.offsets().end() <= partition.lastStableOffset();
         if (isComplete && (needsSpace || hasLagged(partition, segment, nowNs))) return true;

@@ -164,16 +164,10 @@ final class Reconciliation {
     }
 
     private void warnOfGroups() {
-        rollback.groups().forEach((group, offsets) -> {
-            var topics = topicNames(offsets.stream().flatMap(offset -> {
-                var id = new PartitionId(
-                        image.sourceId(offset.partition().topicId()),
-                        offset.partition().index());
-                return offset.offset() < image.remoteLogs().of(id).startOffset() ? Stream.of(id) : Stream.empty();
-            }));
-            if (!topics.isEmpty())
-                warnings.add("group %s goes back to input that was deleted meanwhile: %s".formatted(group, topics));
-        });
+        var topics = topicNames(logs.keySet().stream()
+                .filter(id ->
+                        rollback.inputStart(id) < image.remoteLogs().of(id).startOffset()));
+        if (!topics.isEmpty()) warnings.add("groups go back to input that was deleted meanwhile: " + topics);
     }
 
     private String topicNames(Stream<PartitionId> partitions) {

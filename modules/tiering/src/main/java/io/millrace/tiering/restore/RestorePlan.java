@@ -5,6 +5,7 @@ import io.millrace.config.TopicSettings;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
@@ -12,6 +13,7 @@ import io.millrace.store.ObjectStore;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.backup.Backup;
+import io.millrace.tiering.cut.Rollback;
 import io.millrace.tiering.delay.DelayLogStore;
 import io.millrace.tiering.read.Leftovers;
 import io.millrace.tiering.read.StoredObjects;
@@ -51,7 +53,7 @@ public record RestorePlan(
     /// @param isReadOnly then the plan needs no [#write]
     public static Promise<StoreResult<RestorePlan>> of(
             Backup backup, ObjectStore store, Executor loop, boolean isReadOnly) {
-        return of(backup, _ -> true, store, loop, isReadOnly);
+        return of(isReadOnly ? backup : withDeletedInput(backup), _ -> true, store, loop, isReadOnly);
     }
 
     /// The same for some topics. Transactions are whole within these, whatever the store has of other topics.
@@ -74,6 +76,27 @@ public record RestorePlan(
                     store,
                     loop)));
         });
+    }
+
+    /// Moves start offsets back to the input that groups read again, as far as the objects have it. A log that stays
+    /// empty gives its objects up: they are not verified, so no upload may continue their manifest.
+    private static Backup withDeletedInput(Backup backup) {
+        var recent = backup.recent();
+        if (recent == null) return backup;
+        var image = backup.image();
+        var rollback = Rollback.of(recent.cuts(), image);
+        var records = new ArrayList<MetadataRecord>();
+        for (var id : Backup.partitions(image, _ -> true)) {
+            var log = image.remoteLogs().of(id);
+            var objects = log.objects();
+            if (objects == null || objects.offsets().end() < log.startOffset()) continue;
+            long start = Math.max(rollback.inputStart(id), objects.offsets().first());
+            if (start < log.startOffset())
+                records.add(new MetadataRecord.RemoteLogSet(id, new RemoteLog(log.version(), start, objects)));
+            else if (!log.hasRecords())
+                records.add(new MetadataRecord.RemoteLogSet(id, new RemoteLog(log.version(), log.startOffset(), null)));
+        }
+        return backup.withImage(image.after(records, image.index()));
     }
 
     private static ClusterImage imageWith(ClusterImage image, Map<PartitionId, RestoredLog> logs) {

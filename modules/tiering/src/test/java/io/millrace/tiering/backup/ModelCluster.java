@@ -191,7 +191,7 @@ final class ModelCluster implements ClusterClient {
         return switch (request) {
             case CutRequest.Hold _ -> CutCodec.encode(new HeldCommits(List.of(0), unfinished));
             case CutRequest.Release _ -> CutCodec.encode(!holdsExpire);
-            case CutRequest.Sample(var ends) -> {
+            case CutRequest.Sample(var ends, var _) -> {
                 settledEnds = ends;
                 yield CutCodec.encode(new CutSample(
                         logs.stream().collect(Collectors.toMap(log -> log.id, ModelLog::sample)),

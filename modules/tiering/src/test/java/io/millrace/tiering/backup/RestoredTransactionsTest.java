@@ -3,6 +3,8 @@ package io.millrace.tiering.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.tiering.restore.RestorePlan;
 import io.millrace.tiering.restore.RestoredLog;
@@ -92,6 +94,33 @@ class RestoredTransactionsTest {
         var plan = cluster.restore();
         assertEquals(List.of(10L), left.restoredValues(plan));
         assertEquals(hasOlderFormat, plan.findings().warnings().toString().contains("back in part"));
+    }
+
+    @Test
+    void onlyTheDeletedInputThatAGroupReadsAgainComesBack() {
+        for (int order = 0; order < 3; order++) cluster.orders.append(new BatchBuilder(), order);
+        cluster.upload(cluster.orders);
+        deleteOrdersBefore(1);
+        cluster.backUp();
+        commit(1, 10, left);
+        cluster.commitOffset(1, 3);
+        deleteOrdersBefore(3);
+        cluster.backUp();
+        assertEquals(1, restoredOrders().startOffset());
+
+        cluster.upload(left);
+        cluster.backUp();
+        assertEquals(new RemoteLog(1, 3, null), restoredOrders());
+    }
+
+    private void deleteOrdersBefore(long offset) {
+        var log = cluster.image().remoteLogs().of(cluster.orders.id);
+        cluster.node.apply(new MetadataRecord.RemoteLogSet(
+                cluster.orders.id, new RemoteLog(log.version(), offset, log.objects())));
+    }
+
+    private RemoteLog restoredOrders() {
+        return cluster.restore().backup().image().remoteLogs().of(cluster.orders.id);
     }
 
     @Test

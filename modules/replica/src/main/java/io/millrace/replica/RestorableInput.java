@@ -1,0 +1,86 @@
+package io.millrace.replica;
+
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Promise;
+import java.util.concurrent.TimeUnit;
+
+/// Keeps deleted records in the object store while a restore may need them. A restore gives up the transactions
+/// whose output is not uploaded, so their groups read their input again. Belongs to the partition's loop.
+///
+/// A leader does not know who reads its partition, so this applies to every tiered partition of a cluster that has
+/// had transactions.
+public final class RestorableInput {
+
+    /// After this time records are deleted without their upload, so that deletion works while the store is down.
+    private static final long MAX_WAIT_MS = 5_000;
+
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Partition partition;
+    private final ShardReplication replication;
+    private long settledStart;
+    private long awaitedEnd;
+
+    RestorableInput(Partition partition, ShardReplication replication) {
+        this.partition = partition;
+        this.replication = replication;
+    }
+
+    /// Has the stable records before `offset` uploaded, since they are about to be deleted.
+    ///
+    /// @param timeoutMs of the deletion, which keeps half of it
+    /// @return false if the wait has ended before the upload
+    public Promise<Boolean> upload(long offset, long timeoutMs) {
+        long end = Math.min(offset, partition.lastStableOffset());
+        if (end <= deletionLimit()) return Promise.completed(true);
+        awaitedEnd = Math.max(awaitedEnd, end);
+        long waitNs = TimeUnit.MILLISECONDS.toNanos(Math.min(timeoutMs / 2, MAX_WAIT_MS));
+        var uploaded = new Promise<Boolean>();
+        poll(end, replication.clock().monotonicNs() + waitNs, uploaded);
+        return uploaded;
+    }
+
+    private void poll(long end, long deadlineNs, Promise<Boolean> uploaded) {
+        if (!partition.isLeader() || replication.clock().monotonicNs() - deadlineNs >= 0) uploaded.complete(false);
+        else if (end <= deletionLimit()) uploaded.complete(true);
+        else replication.loop().schedule(POLL_INTERVAL_NS, () -> poll(end, deadlineNs, uploaded));
+    }
+
+    /// A deletion waits for the upload of the records before this offset.
+    public long awaitedEnd() {
+        return awaitedEnd;
+    }
+
+    /// Records from this offset on are uploaded before they are deleted, unless the topic postpones its uploads.
+    long deletionLimit() {
+        var tiers = partition.tiers();
+        boolean isPostponed =
+                tiers.settings().copyLagMs() > 0 || tiers.settings().copyLagBytes() > 0;
+        return mayBeNeeded() && !isPostponed
+                ? Math.max(tiers.remote().endOffset(), partition.logStartOffset())
+                : Long.MAX_VALUE;
+    }
+
+    /// No restore from the newest backup, or a later backup, needs the deleted records before this offset.
+    public void onSettled(long offset) {
+        settledStart = offset;
+    }
+
+    /// The objects before this offset may be dropped. Objects that do not reach the start offset are not kept: the
+    /// next upload would hide the gap after them.
+    public long firstKeptOffset() {
+        long start = partition.logStartOffset();
+        var objects = partition.tiers().remote().objects();
+        return objects != null && objects.offsets().end() >= start && mayBeNeeded()
+                ? Math.min(start, settledStart)
+                : start;
+    }
+
+    private boolean mayBeNeeded() {
+        var image = replication.image();
+        return partition.tiers().isCopying()
+                && image.level().includes(ClusterLevel.CONSISTENT_BACKUPS)
+                && image.topic(TopicNameRules.TRANSACTION_STATE).isPresent();
+    }
+}
