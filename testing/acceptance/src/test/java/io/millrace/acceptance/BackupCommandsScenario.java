@@ -248,11 +248,7 @@ class BackupCommandsScenario {
         assertHas("Repeat the restore", cli(node, 1, "topic restore orders --as copy --at -0s"));
         Files.delete(obstacle);
         cli(node, 0, "topic delete orders --yes");
-        var seen = new HashSet<String>();
-        Await.until("many later backups", () -> {
-            seen.add(cli(node, 0, "storage backups --json"));
-            return seen.size() > 25;
-        });
+        awaitManyBackups(node);
         assertHas("is being restored", cli(node, 1, "storage discard --yes"));
 
         cli(node, 0, "topic restore orders --as copy");
@@ -373,6 +369,42 @@ class BackupCommandsScenario {
                     "needs the right to read",
                     CliRun.at(node.bootstrap(), new byte[0], (restore + options).split(" ", -1))
                             .err());
+    }
+
+    @Test
+    void aRestoredTopicHasTheUploadsUntilItsTimeAndKeepsWhatABusyGroupNeeds() throws Exception {
+        settings.putAll(Map.of("object.store.max.loss.ms", "2000", "object.store.backup.retention.ms", "86400000"));
+        var node = startCluster(1);
+        cli(node, 0, "config set retention.consumers=* --topic orders");
+        cli(node, 0, "produce other x");
+        try (var admin = node.admin()) {
+            get(admin.alterConsumerGroupOffsets("slow", Map.of(ORDERS, new OffsetAndMetadata(0)))
+                    .all());
+            get(admin.alterConsumerGroupOffsets("fast", Map.of(ORDERS, new OffsetAndMetadata(2)))
+                    .all());
+        }
+        flush(node);
+        cli(node, 0, "produce orders c");
+        awaitManyBackups(node);
+        long timeMs = System.currentTimeMillis();
+        cli(node, 0, "produce orders late");
+        awaitManyBackups(node);
+        cli(node, 0, "topic delete orders --yes");
+        try (var slow = RunningClient.consumer(node.bootstrap(), "slow", "other")) {
+            slow.awaitCount(1);
+            assertHas("is switched off", cli(node, 0, "topic restore orders --json --at @" + timeMs));
+        }
+        awaitManyBackups(node);
+        assertEquals(List.of("a", "b", "c"), node.values("orders"));
+        assertHas("as it is now", cli(node, 0, "topic restore orders --as copy --json"));
+    }
+
+    private static void awaitManyBackups(StoreNode node) {
+        var seen = new HashSet<String>();
+        Await.until("many later backups", () -> {
+            seen.add(cli(node, 0, "storage backups --json"));
+            return seen.size() > 25;
+        });
     }
 
     @Test

@@ -99,7 +99,7 @@ final class TopicRestoreCommand extends AdminCommand {
                         name,
                         ByteSizeFormat.format(restored.copiedBytes()),
                         TimestampFormat.formatUtc(restored.backupWallMs()),
-                        atMs != null ? "" : isUnadopted ? " and unadopted uploads" : " and later uploads"));
+                        isUnadopted ? " and unadopted uploads" : " and later uploads"));
         int index = 0;
         for (var offsets : restored.partitions())
             out().println("  %s-%d: %s"

@@ -12,6 +12,7 @@ import io.millrace.replica.Shards;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
+import io.millrace.tiering.access.ObjectKeys;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.delay.DelayLogStore;
@@ -231,6 +232,8 @@ public final class Backups {
                 ? follower.follow()
                 : writer.backUp(access.context().clock().wallMs());
         return round.map(result -> {
+            // a backup also needs listings, which the checks try only once
+            if (!isReadOnly) access.check().onPut(ObjectKeys.BACKUPS, result.map(_ -> true));
             var work = isReadOnly ? "following the backups" : "taking backups";
             switch (result) {
                 case StoreResult.Success<StoreClock>(var clock) -> {

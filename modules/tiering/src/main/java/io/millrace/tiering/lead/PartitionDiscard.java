@@ -53,7 +53,7 @@ record PartitionDiscard(WriteContext context, Leadership leadership, Permits tra
 
     private Promise<StoreResult<StorageAnswer.Discarded>> delete(Inventory inventory, long lostOffsets) {
         return StoreResult.then(
-                Deletions.discard(context.access(), inventory.foreign(), query.isDryRun()),
+                Deletions.discardLeftovers(context.access(), inventory.foreign(), query.isDryRun()),
                 deleted -> (query.isDryRun() ? Steps.done() : release(inventory))
                         .map(result ->
                                 result.map(_ -> deleted.plus(new StorageAnswer.Discarded(1, 0, 0, lostOffsets)))));

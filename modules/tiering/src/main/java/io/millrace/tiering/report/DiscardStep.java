@@ -142,7 +142,11 @@ final class DiscardStep {
                         .filter(partition -> image.partition(partition).isEmpty())
                         .ifPresent(partition -> (image.wasDeleted(partition.topicId()) ? deleted : unknown).add(entry));
             return StoreResult.then(
-                    discard(unknown), _ -> StoreResult.then(leftovers.select(deleted, true), this::discard));
+                    discard(unknown),
+                    _ -> StoreResult.then(
+                            leftovers.select(deleted, true),
+                            found -> Deletions.discardLeftovers(access, found, query.isDryRun())
+                                    .map(this::count)));
         });
     }
 

@@ -26,8 +26,9 @@ final class LaterManifestSearch {
 
     private static final Comparator<ManifestSummary> FURTHEST_FIRST = Comparator.<ManifestSummary>comparingLong(
                     summary -> summary.offsets().end())
-            .thenComparingInt(summary -> summary.manifest().id().leaderEpoch())
+            .thenComparingInt(ManifestSummary::lastEpoch)
             .thenComparingLong(summary -> -summary.offsets().first())
+            .thenComparingLong(ManifestSummary::bytes)
             .thenComparingLong(summary -> summary.manifest().id().nonce())
             .reversed();
 
@@ -42,10 +43,16 @@ final class LaterManifestSearch {
     }
 
     /// The log of the image, with the uploads that have followed. Empty if there are none.
-    Promise<StoreResult<Optional<RemoteLog>>> findContinuation() {
+    ///
+    /// @param untilMs on the clock of the store; uploads with later records are left out
+    Promise<StoreResult<Optional<RemoteLog>>> findContinuation(long untilMs) {
         return StoreResult.then(
                 Adoption.read(stored, clusterId),
-                adoption -> find(known.startOffset(), (id, manifest) -> !adoption.excludes(id) && continues(manifest)));
+                adoption -> find(
+                        known.startOffset(),
+                        (id, manifest) -> !adoption.excludes(id)
+                                && continues(manifest)
+                                && manifest.lastObject().times().lastAppendMs() < untilMs));
     }
 
     /// A manifest that has dropped the known end does not show its history.

@@ -18,6 +18,7 @@ import io.millrace.tiering.format.Page;
 import io.millrace.tiering.format.RemoteObject;
 import io.millrace.tiering.format.Totals;
 import io.millrace.tiering.read.Adoption;
+import io.millrace.tiering.read.Inheritance;
 import io.millrace.tiering.read.StoredObjects;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -137,10 +138,12 @@ public final class RestoredLog {
                 object -> StoreResult.then(object.getValue().get(), bytes -> put(object.getKey(), bytes)));
         return StoreResult.then(
                 StoreResult.then(written, _ -> contents()),
-                contents -> Adoption.of(
-                                firstEpoch(),
-                                contents.stream().filter(_ -> mayDelete).flatMap(this::adoptedIds))
-                        .write(stored, clusterId));
+                contents -> StoreResult.then(
+                        Inheritance.write(stored, clusterId, contents.stream().flatMap(StoredObjects.Contents::ids)),
+                        _ -> Adoption.of(
+                                        firstEpoch(),
+                                        contents.stream().filter(_ -> mayDelete).flatMap(this::adoptedIds))
+                                .write(stored, clusterId)));
     }
 
     /// The manifest and pages of the backup stay, so that it can be restored again.

@@ -1,5 +1,8 @@
 package io.millrace.tiering.restore;
 
+import io.millrace.config.TopicSettings;
+import io.millrace.metadata.controller.ConfigCommand;
+import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.TopicCommand;
 import io.millrace.metadata.image.ClusterImage;
@@ -115,7 +118,8 @@ public final class TopicRestore {
                 .isPresent())
             return refuse(
                     Errors.TOPIC_ALREADY_EXISTS,
-                    "topic %s exists. Choose another name with --as".formatted(request.newName()));
+                    "topic %s exists. Choose another name with --as, and a time before the loss with --at"
+                            .formatted(request.newName()));
         return access.check().mayWrite()
                 ? Steps.done()
                 : refuse(
@@ -149,13 +153,19 @@ public final class TopicRestore {
         var id = source.topic().id();
         backupWallMs = source.backup().wallMs();
         for (var view : source.backup().image().viewsOf(id)) warn("the view %s is not restored".formatted(view.name()));
+        if (request.atMs() == null
+                && !request.isUnadopted()
+                && access.image().topic(id).isPresent())
+            warn(
+                    "this copies the topic %s as it is now. For deleted records, or an earlier topic of this name, give --at"
+                            .formatted(request.topic()));
         warnOfGroupSettings(source);
         var planned = StoreResult.then(reserve(source), _ -> plan(source.backup(), id));
         return StoreResult.then(
                 planned,
                 plan -> StoreResult.then(
                         copy.run(plan, target),
-                        logs -> restoreGroups(plan.backup(), id).flatMap(_ -> finish(source, plan, logs))));
+                        logs -> StoreResult.then(restoreGroups(plan.backup(), id), _ -> finish(source, plan, logs))));
     }
 
     /// The order, retries and dead-letter topic of a queue are settings of its group.
@@ -244,8 +254,8 @@ public final class TopicRestore {
     }
 
     /// Groups continue only in a topic that has its old name.
-    private Promise<Boolean> restoreGroups(Backup backup, Uuid source) {
-        if (!request.newName().equals(request.topic()) || !isReserved()) return Promise.completed(true);
+    private Promise<StoreResult<Boolean>> restoreGroups(Backup backup, Uuid source) {
+        if (!request.newName().equals(request.topic()) || !isReserved()) return Steps.done();
         var groups = new ArrayList<GroupOffsets>();
         for (var group : backup.restoredGroups()) {
             var offsets = group.offsets().stream()
@@ -258,14 +268,28 @@ public final class TopicRestore {
                     .toList();
             if (!offsets.isEmpty()) groups.add(new GroupOffsets(group.group(), group.isShareGroup(), offsets));
         }
-        return backups.restoreGroups(groups).map(failed -> {
+        return backups.restoreGroups(groups).flatMap(failed -> {
             for (var group : groups)
                 if (failed.containsKey(group.group()))
                     warn(
                             "group %s did not get its offsets back (%s). Stop its members, and set these with `millrace group reset-offsets`: %s"
                                     .formatted(group.group(), failed.get(group.group()), describe(group)));
-            return true;
+            return failed.isEmpty() ? Steps.done() : keepConsumedRecords();
         });
+    }
+
+    /// `retention.consumers=*` does not wait for a group without offsets.
+    private Promise<StoreResult<Boolean>> keepConsumedRecords() {
+        var setting = TopicSettings.RETENTION_CONSUMERS;
+        var groups = access.context()
+                .topicValues()
+                .apply(access.image(), request.newName())
+                .get(setting);
+        if (!groups.contains(TopicSettings.ALL_CONSUMERS)) return Steps.done();
+        warn("retention.consumers=* is switched off. Set it again when all groups have their offsets");
+        var edit = new ConfigCommand.ConfigEdit(setting.name(), ConfigCommand.Op.SET, "");
+        return send(new ConfigCommand.AlterConfigs(
+                List.of(new ConfigCommand.ConfigEdits(ConfigResource.topic(request.newName()), List.of(edit))), false));
     }
 
     private static String describe(GroupOffsets group) {
@@ -301,7 +325,7 @@ public final class TopicRestore {
     }
 
     /// Succeeds when this loop's image has the outcome.
-    private Promise<StoreResult<Boolean>> send(TopicCommand command) {
+    private Promise<StoreResult<Boolean>> send(ControllerCommand command) {
         return access.context()
                 .peers()
                 .sendCommand(command, access.loop())

@@ -42,6 +42,7 @@ final class TopicSearch {
     private final StoredBackups stored;
     private final StorageQuery.RestoreTopic request;
     private final Consumer<String> warnings;
+    private List<BackupKey> allBackups = List.of();
     private @Nullable TopicSource found;
 
     /// What is taken if no backup has the topic of the wanted folder.
@@ -56,16 +57,18 @@ final class TopicSearch {
 
     /// Empty if the store has no such topic, or with `isUnadopted`, no such records.
     Promise<StoreResult<Optional<TopicSource>>> run() {
-        var searched = StoreResult.then(
-                stored.allContents(),
-                contents -> Steps.forEach(
-                        contents.until(Objects.requireNonNullElse(request.atMs(), Long.MAX_VALUE)),
-                        () -> found == null,
-                        this::read));
+        var searched = StoreResult.then(stored.allContents(), contents -> {
+            allBackups = contents.until(Long.MAX_VALUE);
+            return Steps.forEach(
+                    contents.until(Objects.requireNonNullElse(request.atMs(), Long.MAX_VALUE)),
+                    () -> found == null,
+                    this::read);
+        });
         return StoreResult.then(searched, _ -> {
             var source = found == null ? nameless : found;
-            return source == null || request.atMs() != null
-                    ? Promise.completed(StoreResult.of(Optional.ofNullable(source)))
+            if (source == null) return Promise.completed(StoreResult.of(Optional.<TopicSource>empty()));
+            return request.atMs() != null
+                    ? withLaterUploads(source)
                     : StoreResult.then(withLaterPartitions(source), this::withLaterUploads);
         });
     }
@@ -130,13 +133,26 @@ final class TopicSearch {
                 }));
     }
 
+    /// The requested time on the clock of the store, or earlier. That clock may stand still, so the time is counted
+    /// back from later backups.
+    private long untilMs(Backup backup) {
+        var atMs = request.atMs();
+        if (atMs == null) return Long.MAX_VALUE;
+        return allBackups.stream()
+                .filter(key -> key.clusterId().equals(backup.image().clusterId()) && key.wallMs() >= atMs)
+                .mapToLong(key -> key.clockMs() - (key.wallMs() - atMs))
+                .max()
+                .orElse(0);
+    }
+
     private Promise<StoreResult<Optional<TopicSource>>> withLaterUploads(TopicSource source) {
         var records = new ArrayList<MetadataRecord.RemoteLogSet>();
         var searched = Steps.forEachConcurrently(source.partitions(), PARTITIONS_AT_A_TIME, partition -> {
             var objects = new StoredObjects(access.store(), access.loop(), partition);
             var later = request.isUnadopted()
                     ? new LaterManifestSearch(objects, access.image()).findUnadopted()
-                    : new LaterManifestSearch(objects, source.backup().image()).findContinuation();
+                    : new LaterManifestSearch(objects, source.backup().image())
+                            .findContinuation(untilMs(source.backup()));
             return later.map(result -> result.map(
                     log -> log.isPresent() && records.add(new MetadataRecord.RemoteLogSet(partition, log.get()))));
         });

@@ -7,6 +7,7 @@ import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
+import io.millrace.tiering.read.Inheritance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -35,6 +36,13 @@ public final class Deletions {
                                         StoreFailure.Kind.UNAVAILABLE,
                                         "it is not certain that this cluster may still delete objects"))),
                 _ -> Steps.forEach(outcomes, Promise::completed));
+    }
+
+    /// Like [#discard], for objects of partitions, but spares their [Inheritance].
+    public static Promise<StoreResult<StorageAnswer.Discarded>> discardLeftovers(
+            StoreAccess access, List<Listing.Entry> objects, boolean isDryRun) {
+        return StoreResult.then(
+                Inheritance.adopt(access, objects, isDryRun), others -> discard(access, others, isDryRun));
     }
 
     /// Deletes objects for an operator, whatever is held, or only counts them.

@@ -3,21 +3,25 @@ package io.millrace.sim.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.TransactionMarker;
 import io.millrace.sim.store.StoreFault;
 import io.millrace.tiering.access.ObjectKeys;
+import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What running nodes keep in the store, and what they delete, for the cuts of backups.
 class BackupCutsTest {
 
-    private final TieredCluster cluster = new TieredCluster();
+    private TieredCluster cluster = new TieredCluster();
 
     @Test
     void compactionWaitsForTheOtherPartitionsOfItsTransactions() {
@@ -75,6 +79,26 @@ class BackupCutsTest {
 
         delayUntilCopied(first);
         cluster.await("the deletion", () -> parts().size() == 1 && !parts().equals(first));
+    }
+
+    @Test
+    @Tag("nightly")
+    void aReplacedCopyGoesAfterTheHistoryAlthoughNodesRestartMoreOften() {
+        cluster = new TieredCluster(
+                new TieringConfig.Limits(100_000, Long.MAX_VALUE, Long.MAX_VALUE),
+                Duration.ofSeconds(8),
+                _ -> StoreFault.NONE);
+        cluster.createTopic("reminders", "delivery.delay=on", "delivery.delay.ms=3600000");
+        delayUntilCopied(List.of());
+        var first = parts();
+        delayUntilCopied(first);
+        for (int restarts = 0; restarts < 8 && parts().containsAll(first); restarts++) {
+            cluster.runFor(5_000);
+            if (restarts == 0) assertTrue(parts().containsAll(first));
+            cluster.nodes.nodes.forEach(node -> node.host().kill());
+            cluster.nodes.nodes.forEach(ClusterNode::start);
+        }
+        assertFalse(parts().containsAll(first));
     }
 
     @Test

@@ -78,6 +78,15 @@ class UnusableStoreTest {
     }
 
     @Test
+    void listingsThatAreDeniedAfterTheStartAreReported() {
+        cluster.createColdTopic("orders", 1);
+        cluster.fail(request -> request.method() == StoreRequest.Method.LIST, StoreFault.DENIED);
+        cluster.await("the node on duty reports it", () -> !isUsable(1));
+        cluster.heal();
+        cluster.await("it can use the store", () -> isUsable(1));
+    }
+
+    @Test
     void aVerificationWaitsWhileTheStoreThrottles() {
         cluster.createColdTopic("orders", 3);
         var tiering = tieringOf(1);

@@ -91,20 +91,20 @@ class LeftoversTest {
         addPartition();
         upload(1, "new");
         objectsOf(1).stream().filter(key -> !leftovers.contains(key)).forEach(bucket::lose);
-        assertDryRunIsTrue();
-    }
-
-    @Test
-    void aDryRunCountsTheRestoredManifestThatARepairReplaces() {
-        objectsOf(0).stream().filter(ObjectKeys.Kind.LOG::matches).forEach(bucket::lose);
-        assertDryRunIsTrue();
-    }
-
-    private void assertDryRunIsTrue() {
         life.timeline.runFor(SWEEP_MS);
         var announced = discard(true);
         assertEquals(discard(false), announced);
         assertNotEquals(0, announced.objects());
+    }
+
+    @Test
+    void aDiscardLeavesTheRestoredManifestToTheSweep() {
+        var restored = objectsOf(0);
+        upload(0, "new");
+        life.timeline.runFor(SWEEP_MS);
+        assertEquals(new Discarded(1, 0, 0, 0), discard(true));
+        assertEquals(new Discarded(1, 0, 0, 0), discard(false));
+        life.await("the sweep", () -> !objectsOf(0).containsAll(restored));
     }
 
     /// A node refuses while its check of the store is late.
