@@ -134,7 +134,7 @@ final class TopicSearch {
     }
 
     /// The requested time on the clock of the store, or earlier. That clock may stand still, so the time is counted
-    /// back from later backups.
+    /// back from later backups, if there are any.
     private long untilMs(Backup backup) {
         var atMs = request.atMs();
         if (atMs == null) return Long.MAX_VALUE;
@@ -142,7 +142,7 @@ final class TopicSearch {
                 .filter(key -> key.clusterId().equals(backup.image().clusterId()) && key.wallMs() >= atMs)
                 .mapToLong(key -> key.clockMs() - (key.wallMs() - atMs))
                 .max()
-                .orElse(0);
+                .orElse(backup.image().remoteLogs().clock().nowMs() + (atMs - backup.wallMs()));
     }
 
     private Promise<StoreResult<Optional<TopicSource>>> withLaterUploads(TopicSource source) {
