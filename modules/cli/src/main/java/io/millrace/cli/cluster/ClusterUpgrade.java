@@ -50,7 +50,8 @@ final class ClusterUpgrade extends AdminCommand {
             "leaders push records to their followers",
             "Kafka Streams applications can use streams groups",
             "restarted replicas lead only after their logs were compared; unclean.leader.election.enable takes effect",
-            "backups restore transactions whole and have delayed records, and deleted topics can be restored");
+            "backups restore transactions whole and have delayed records, and deleted topics can be restored",
+            "links resolve their start to offsets, and move the whole state of share groups");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

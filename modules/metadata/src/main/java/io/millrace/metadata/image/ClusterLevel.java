@@ -71,7 +71,11 @@ public enum ClusterLevel {
 
     /// Backups restore transactions whole and have delayed records, and single topics can be restored. Older releases
     /// cannot read such backups.
-    CONSISTENT_BACKUPS(18);
+    CONSISTENT_BACKUPS(18),
+
+    /// Links store the offsets at which their mirrors begin, and move the whole state of share groups. Older releases
+    /// cannot read such links.
+    COMPLETE_CUTOVERS(19);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -94,7 +98,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = CONSISTENT_BACKUPS;
+    public static final ClusterLevel NEWEST = COMPLETE_CUTOVERS;
 
     private final short number;
 

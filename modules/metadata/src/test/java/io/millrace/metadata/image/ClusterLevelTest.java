@@ -39,6 +39,7 @@ class ClusterLevelTest {
         assertEquals(16, ClusterLevel.STREAMS_GROUPS.number());
         assertEquals(17, ClusterLevel.VERIFIED_REPLICAS.number());
         assertEquals(18, ClusterLevel.CONSISTENT_BACKUPS.number());
+        assertEquals(19, ClusterLevel.COMPLETE_CUTOVERS.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 
