@@ -154,6 +154,7 @@ on_link PATCH "$link" --data '{"bytes_per_second": 1000000}'
 on_link POST "$link/pause"
 on_link POST "$link/resume"
 on_link POST "$link/forward" --data '{"on": false}'
+on_link POST "$link/check"
 on_link POST "$link/verify" --data '{"topic": "copy.'"$topic"'", "partition": 0}'
 on_link POST "$link/promote" --data '{"timeout_ms": 10000}'
 on_link POST "$link/failover"

@@ -221,7 +221,7 @@ public final class ApiTable {
                 ApiKeys.CREATE_TOPICS,
                 2,
                 7,
-                new CreateTopicsHandler(context.quorum(), context.topicCreator(), barrier, context.configs()));
+                new CreateTopicsHandler(context.topicCreator(), barrier, context.configs()));
         register(
                 ApiKeys.DELETE_TOPICS,
                 1,

@@ -90,7 +90,7 @@ public record BrokerContext(
     }
 
     AutoTopicCreator topicCreator() {
-        return new AutoTopicCreator(quorum, shards, configs, newIds);
+        return new AutoTopicCreator(links::createTopics, metadataBarrier(), configs, newIds);
     }
 
     MetadataBarrier metadataBarrier() {

@@ -105,6 +105,7 @@ class MainTest {
                 "link promote",
                 "link failover",
                 "link reverse",
+                "link check",
                 "link verify",
                 "link unfence",
                 "user create",

@@ -10,7 +10,13 @@ import io.millrace.link.mirror.LinkTraffic;
 import io.millrace.link.mirror.ShardMirrors;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkReport;
+import io.millrace.link.sync.ForwardedCreation;
 import io.millrace.link.sync.GroupGate;
+import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.ControllerResponse.CreatedTopic;
+import io.millrace.metadata.controller.ControllerResponse.TopicsCreated;
+import io.millrace.metadata.controller.TopicCommand.CreateTopics;
+import io.millrace.metadata.controller.TopicCommand.NewTopic;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.model.Promise;
@@ -23,10 +29,12 @@ import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.coordinator.BrokerClients;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +47,7 @@ public final class LinkRuntime {
             PerShard<ShardMirrors> mirrors,
             LinkDuties duties,
             LinkAdmin admin,
+            ForwardedCreation creation,
             QueryAnswers queries,
             GroupGate groups) {}
 
@@ -103,6 +112,38 @@ public final class LinkRuntime {
         return shards.call(first, caller, _ -> parts().groups().mayJoin(group), () -> false);
     }
 
+    /// Creates the topics of a client here, or at the source of a link; see [ForwardedCreation].
+    ///
+    /// @param isAutomatic whether the client has only asked for their metadata
+    public Promise<ControllerResponse> createTopics(Shard caller, CreateTopics command, boolean isAutomatic) {
+        if (command.validateOnly()) return quorum.submit(command, caller.loop());
+        var own = new ArrayList<NewTopic>();
+        var forwarded = new ArrayList<Promise<CreatedTopic>>();
+        for (var topic : command.topics())
+            ForwardedCreation.linkOf(caller.image(), topic)
+                    .ifPresentOrElse(
+                            link -> forwarded.add(forward(caller, link, topic, isAutomatic)), () -> own.add(topic));
+        if (own.isEmpty()) return Promise.allOf(forwarded).map(TopicsCreated::new);
+        return quorum.submit(new CreateTopics(own, command.defaults(), command.seed(), false), caller.loop())
+                .flatMap(response -> {
+                    if (!(response instanceof TopicsCreated(var created))) return Promise.completed(response);
+                    return Promise.allOf(forwarded)
+                            .map(others -> new TopicsCreated(Stream.concat(created.stream(), others.stream())
+                                    .toList()));
+                });
+    }
+
+    private Promise<CreatedTopic> forward(Shard caller, Link link, NewTopic topic, boolean isAutomatic) {
+        return shards.call(
+                first,
+                caller,
+                _ -> isAutomatic
+                        ? Promise.completed(parts().creation().request(link, topic))
+                        : parts().creation().create(link, topic),
+                () -> new CreatedTopic(
+                        topic.name(), Errors.LEADER_NOT_AVAILABLE, "the node is stopping", null, Map.of()));
+    }
+
     /// Lets this node run bridges to RabbitMQ. Any thread.
     public void setBridges(Bridges started) {
         Shards.execute(first, () -> {
@@ -135,6 +176,7 @@ public final class LinkRuntime {
                 mirrors,
                 duties,
                 new LinkAdmin(cluster, opener, duties),
+                new ForwardedCreation(cluster, opener),
                 new QueryAnswers(cluster, shards, mirrors, duties),
                 new GroupGate(cluster, opener));
         parts = created;

@@ -41,16 +41,38 @@ public final class AutoTopicCreator {
     /// Small, so that deleted records do not take space for long.
     private static final int DELAY_SEGMENT_BYTES = 16 << 20;
 
-    private final Quorum quorum;
+    /// Carries out the creation of topics.
+    @FunctionalInterface
+    public interface Creation {
+
+        /// @param isAutomatic whether the topics are created on demand
+        Promise<ControllerResponse> submit(Shard caller, CreateTopics command, boolean isAutomatic);
+    }
+
+    private final Creation creation;
     private final MetadataBarrier barrier;
     private final EffectiveConfig configs;
     private final Supplier<Uuid> newIds;
 
     public AutoTopicCreator(Quorum quorum, Shards shards, EffectiveConfig configs, Supplier<Uuid> newIds) {
-        this.quorum = quorum;
-        this.barrier = new MetadataBarrier(quorum, shards);
+        this(
+                (caller, command, _) -> quorum.submit(command, caller.loop()),
+                new MetadataBarrier(quorum, shards),
+                configs,
+                newIds);
+    }
+
+    public AutoTopicCreator(
+            Creation creation, MetadataBarrier barrier, EffectiveConfig configs, Supplier<Uuid> newIds) {
+        this.creation = creation;
+        this.barrier = barrier;
         this.configs = configs;
         this.newIds = newIds;
+    }
+
+    /// Creates the topics that a client has asked to create.
+    public Promise<ControllerResponse> submit(Shard caller, CreateTopics command) {
+        return creation.submit(caller, command, false);
     }
 
     /// An id for a topic to be created.
@@ -242,10 +264,11 @@ public final class AutoTopicCreator {
 
     private Promise<Map<String, Errors>> create(Shard caller, List<NewTopic> topics) {
         var image = caller.image();
-        return quorum.submit(
+        return creation.submit(
+                        caller,
                         new CreateTopics(
                                 topics, creationDefaults(image), image.topics().size(), false),
-                        caller.loop())
+                        true)
                 .flatMap(result -> {
                     var codes = new HashMap<String, Errors>();
                     if (!(result instanceof ControllerResponse.TopicsCreated(var created))) {

@@ -96,7 +96,7 @@ class LinkScenario {
         guest.expect(403, "POST", "links/guarded/verify", json("{'topic': 'guarded', 'partition': 0}"));
         guest.expect(403, "PATCH", "links/guarded", json("{'acls': true}"));
         guest.expect(403, "DELETE", "links/guarded", "");
-        for (var action : List.of("pause", "resume", "forward", "promote", "failover"))
+        for (var action : List.of("pause", "resume", "forward", "check", "promote", "failover"))
             guest.expect(403, "POST", "links/guarded/" + action, "");
         assertEquals("copying", guest.get("links/guarded").at("/state").asText());
     }
@@ -296,6 +296,9 @@ class LinkScenario {
                 westApi.expect(200, "POST", "links/rest/verify", json("{'topic': 'east.rest', 'partition': 0}"))
                         .at("/records")
                         .asInt());
+        assertTrue(westApi.expect(200, "POST", "links/rest/check", "")
+                .at("/differences")
+                .isArray());
         westApi.expect(200, "POST", "links/rest/forward", "");
         westApi.expect(201, "POST", "topics/east.rest/messages", json("{'value': 'c'}"));
         assertEquals(List.of("a", "b", "c"), east.values("rest"));
@@ -317,6 +320,8 @@ class LinkScenario {
             browser.awaitText("td[data-name=Lag]", "0");
             browser.clickText("Verify");
             browser.awaitText("main [role=status]", "Compared: 2 equal messages, 0 skipped, 0 differences");
+            browser.clickText("Check");
+            browser.awaitText("main [role=status]", "after the cutover");
             browser.clickText("Pause");
             browser.awaitText(".tiles", "unknown");
             leaveGap("web");

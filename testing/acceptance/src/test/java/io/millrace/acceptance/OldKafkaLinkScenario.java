@@ -4,6 +4,7 @@ import static io.millrace.acceptance.LinkOperator.assertEachOnce;
 import static io.millrace.acceptance.LinkOperator.assertShows;
 import static io.millrace.acceptance.RunningClient.awaitProgress;
 import static io.millrace.acceptance.RunningClient.valuesOf;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -12,6 +13,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +85,34 @@ class OldKafkaLinkScenario {
     @AfterEach
     void stopKafka() {
         servers.forEach(ChildProcess::close);
+    }
+
+    @Test
+    void anOldMessageFormatIsNotPlannedAsCopiedAndNewTopicsAreCreatedAtTheSource() throws Exception {
+        try (var millrace = BrokerProcess.start(Map.of());
+                var admin = Admin.create(Map.of("bootstrap.servers", old.bootstrap()));
+                var producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", old.bootstrap(), "enable.idempotence", "false"),
+                        new StringSerializer(),
+                        new StringSerializer())) {
+            admin.createTopics(List.of(
+                            new NewTopic("ancient", 1, (short) 1).configs(Map.of("message.format.version", "0.10.2"))))
+                    .all()
+                    .get();
+            producer.send(new ProducerRecord<>("ancient", "a")).get();
+            var operator = new LinkOperator(millrace.bootstrap());
+
+            assertShows(
+                    operator.run("link create old --topics * --json --from " + old.bootstrap()),
+                    "\"name\":\"ancient\",\"localName\":null,\"copied\":false",
+                    "num.partitions=2");
+            assertShows(operator.type("link check old").exits(1).out(), "message format v1");
+
+            operator.run("link forward old");
+            operator.produce("tuesday", "moved").exits(0);
+            assertEquals(List.of("moved"), old.values("tuesday"));
+            assertShows(operator.run("topic describe tuesday"), "message.timestamp.after.max.ms", "" + Long.MAX_VALUE);
+        }
     }
 
     @Test

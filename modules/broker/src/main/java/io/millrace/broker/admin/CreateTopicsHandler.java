@@ -15,7 +15,6 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
-import io.millrace.quorum.Quorum;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.EffectiveConfig;
@@ -43,15 +42,13 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
 
     private static final int FIRST_VERSION_WITH_STRICT_QUOTA = 6;
 
-    private final Quorum quorum;
     private final AutoTopicCreator topicCreator;
     private final MetadataBarrier barrier;
     private final EffectiveConfig configs;
     private final NamedResourceCheck namedResources;
 
-    public CreateTopicsHandler(
-            Quorum quorum, AutoTopicCreator topicCreator, MetadataBarrier barrier, EffectiveConfig configs) {
-        this.quorum = quorum;
+    public CreateTopicsHandler(AutoTopicCreator topicCreator, MetadataBarrier barrier, EffectiveConfig configs) {
+
         this.topicCreator = topicCreator;
         this.barrier = barrier;
         this.configs = configs;
@@ -89,13 +86,14 @@ public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequest
         }
         if (newTopics.isEmpty()) return Promise.completed(response(request, results));
         var image = context.image();
-        return quorum.submit(
+        return topicCreator
+                .submit(
+                        context.shard(),
                         new CreateTopics(
                                 newTopics,
                                 topicCreator.creationDefaults(image),
                                 image.topics().size(),
-                                request.validateOnly()),
-                        context.shard().loop())
+                                request.validateOnly()))
                 .flatMap(result -> {
                     if (!(result instanceof TopicsCreated(var created))) {
                         newTopics.forEach(topic -> results.put(

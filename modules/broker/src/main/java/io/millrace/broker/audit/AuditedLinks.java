@@ -29,7 +29,7 @@ final class AuditedLinks {
 
     private static List<String> changes(LinkRequest request) {
         return switch (request) {
-            case LinkRequest.Describe _, LinkRequest.Verify _ -> List.of();
+            case LinkRequest.Describe _, LinkRequest.Verify _, LinkRequest.Check _ -> List.of();
             case LinkRequest.Create create -> create.isDryRun() ? List.of() : List.of("link create " + create.name());
             case LinkRequest.Alter alter -> List.of("link alter " + alter.name());
             case LinkRequest.Pause pause -> List.of("link pause " + pause.name());

@@ -189,7 +189,7 @@ class ClientQuotasTest {
     private Errors create(RequestContext context, String name, int partitions) {
         var configs = TestRequests.configs(Map.of());
         var handler = new CreateTopicsHandler(
-                quorum, new AutoTopicCreator(quorum, shards, configs, Uuid::randomUuid), barrier, configs);
+                new AutoTopicCreator(quorum, shards, configs, Uuid::randomUuid), barrier, configs);
         var request = new CreateTopicsRequestData();
         request.topics()
                 .add(new CreatableTopic()

@@ -46,7 +46,6 @@ class CreateTopicsHandlerTest {
         var shards = new Shards(List.of(TestRequests.shard(IMAGE)));
         var configs = TestRequests.configs(Map.of());
         var handler = new CreateTopicsHandler(
-                quorum,
                 new AutoTopicCreator(quorum, shards, configs, Uuid::randomUuid),
                 new MetadataBarrier(quorum, shards),
                 configs);

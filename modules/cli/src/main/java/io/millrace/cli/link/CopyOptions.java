@@ -59,7 +59,7 @@ final class CopyOptions {
             names = "--start",
             paramLabel = "TIME",
             converter = StartConverter.class,
-            description = "Where new mirrors begin: earliest (default), latest, -7d, 2026-11-21T08:00Z.")
+            description = "Where existing topics begin: earliest (default), latest, -7d, 2026-11-21T08:00Z.")
     private @Nullable Long startMs;
 
     @Option(

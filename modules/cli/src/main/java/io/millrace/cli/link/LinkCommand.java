@@ -7,14 +7,17 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.NodeConnections;
 import io.millrace.client.link.LinkDocuments;
 import io.millrace.client.link.LinkRequests;
+import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkStatus;
 import io.millrace.model.link.MirrorStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 
 /// Base class of the commands about links.
 abstract class LinkCommand extends AdminCommand {
@@ -23,6 +26,12 @@ abstract class LinkCommand extends AdminCommand {
     static final String PLAN_JSON =
             "JSON: {\"dryRun\",\"sourceClusterId\",\"items\":[{\"kind\",\"name\",\"localName\",\"copied\",\"note\"}]}";
     static final String DRY_RUN_NOTE = "dry run: nothing was changed";
+    static final String CHECK_NOTE = "Warns of what link check finds; the JSON also has its \"differences\".";
+
+    private static final int MAX_WARNINGS = 20;
+
+    /// Null unless the command has run a [#check].
+    private @Nullable List<Difference> differences;
 
     @Override
     public final int execute(Admin admin) throws Exception {
@@ -34,6 +43,21 @@ abstract class LinkCommand extends AdminCommand {
     /// Does the work of the command, and returns its exit code.
     abstract int execute(LinkRequests links) throws Exception;
 
+    /// Runs `link check` as a part of this command. The result goes to standard error, and into the JSON.
+    final void check(LinkRequests links, LinkRequest.Check request) throws InterruptedException {
+        differences = links.checkIfPossible(request);
+        for (var difference : differences.stream().limit(MAX_WARNINGS).toList()) {
+            note("warning: " + difference.reason());
+            noteWithCommand("  " + difference.remedy());
+        }
+        if (differences.size() > MAX_WARNINGS)
+            note("and %d more, which link check and --json show".formatted(differences.size() - MAX_WARNINGS));
+    }
+
+    private void printJson(Map<String, @Nullable Object> document) {
+        print(differences == null ? document : LinkDocuments.CAMEL_CASE.with(document, differences));
+    }
+
     /// Prints what the command has done, and the troubles of the link.
     final void printResult(LinkStatus link, String result) {
         printStatus(link, text -> {
@@ -44,7 +68,7 @@ abstract class LinkCommand extends AdminCommand {
 
     /// Prints the link as JSON, or else what `asText` prints.
     final void printStatus(LinkStatus link, Consumer<LinkText> asText) {
-        if (json) print(LinkDocuments.CAMEL_CASE.status(link));
+        if (json) printJson(LinkDocuments.CAMEL_CASE.status(link));
         else asText.accept(new LinkText(context(), showsAll()));
     }
 
@@ -55,7 +79,7 @@ abstract class LinkCommand extends AdminCommand {
 
     /// A dry run prints every item, since that is its purpose.
     final void printPlan(LinkAnswer.Plan plan, boolean isDryRun) {
-        if (json) print(LinkDocuments.CAMEL_CASE.plan(plan, isDryRun));
+        if (json) printJson(LinkDocuments.CAMEL_CASE.plan(plan, isDryRun));
         else new LinkText(context(), isDryRun).plan(plan);
         if (isDryRun) note(DRY_RUN_NOTE);
     }

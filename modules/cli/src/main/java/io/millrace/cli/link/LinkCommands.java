@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             LinkPromote.class,
             LinkFailover.class,
             LinkReverse.class,
+            LinkCheckCommand.class,
             LinkVerify.class,
             LinkUnfence.class
         })

@@ -16,6 +16,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Example: millrace link create old --from kafka1:9092 --topics 'orders*' payments",
+            LinkCommand.CHECK_NOTE,
             LinkCommand.PLAN_JSON
         })
 final class LinkCreate extends NamedLinkCommand {
@@ -45,7 +46,10 @@ final class LinkCreate extends NamedLinkCommand {
 
     @Override
     int execute(LinkRequests links) throws Exception {
-        printPlan(links.plan(draft.create(name, isDryRun)), isDryRun);
+        var request = draft.create(name, isDryRun);
+        var plan = links.plan(request);
+        check(links, request.check());
+        printPlan(plan, isDryRun);
         if (!isDryRun && !json) {
             out().println("created link " + name);
             noteWithCommand("watch it with: millrace link status " + name);

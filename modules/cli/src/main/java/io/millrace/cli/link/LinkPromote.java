@@ -24,6 +24,7 @@ import picocli.CommandLine.Option;
             "After --timeout, here 60s by default, the promotion is rolled back, and the exit code is 1.",
             "A Millrace source refuses writes from then on. At a Kafka source, stop the producers first.",
             "Asks for confirmation; scripts use --yes.",
+            LinkCommand.CHECK_NOTE,
             LinkCommand.STATUS_JSON
         })
 final class LinkPromote extends NamedLinkCommand {
@@ -44,6 +45,7 @@ final class LinkPromote extends NamedLinkCommand {
     int execute(LinkRequests links) throws Exception {
         var before = topics.of(links.describe(name));
         var mirrors = TopicSelection.attached(before);
+        check(links, new LinkRequest.Check(name));
         if (isDryRun) return printPreview(before, mirrors);
         if (mirrors.isEmpty() && !before.mirrors().isEmpty()) {
             printResult(before, "these topics are writable already");

@@ -8,6 +8,7 @@ import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.client.link.LinkDocuments;
+import io.millrace.model.link.Difference;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkSpec;
@@ -126,6 +127,11 @@ final class LinkText {
         printRest(link.troubles(), "warning");
         for (var group : shown(groups)) trouble(words(group.state()) + ": " + group.names(showsAll), group.trouble());
         printRest(groups, "reason");
+    }
+
+    void differences(List<Difference> differences) {
+        for (var each : differences) trouble(words(each.kind()), new Trouble(each.reason(), each.remedy()));
+        println("found " + CountFormat.format(differences.size(), "difference"));
     }
 
     private void trouble(String subject, Trouble trouble) {

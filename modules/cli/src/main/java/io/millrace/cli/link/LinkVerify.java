@@ -5,10 +5,15 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.json.Json;
+import io.millrace.model.link.Difference;
+import io.millrace.model.link.Lag;
 import io.millrace.model.link.LinkRequest;
+import io.millrace.model.link.MirrorStatus;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -19,21 +24,24 @@ import picocli.CommandLine.Mixin;
         description = "Compare the mirrors with their source by the checksums of all batches.",
         footer = {
             "",
-            "Reads all copied records on both sides, and changes nothing.",
+            "Reads all copied records on both sides, changes nothing, and says what it did not compare.",
             "Exits with 1 if they differ. At most 100 differences are shown.",
             "JSON: {\"partitions\",\"records\",\"skipped\",\"differenceCount\",",
-            "  \"differences\":[{\"topic\",\"partition\",\"detail\"}]}"
+            "  \"differences\":[{\"topic\",\"partition\",\"detail\"}],\"notCompared\"}"
         })
 final class LinkVerify extends NamedLinkCommand {
 
     private static final int MAX_SHOWN = 100;
+    private static final Set<Difference.Kind> OMISSIONS =
+            EnumSet.of(Difference.Kind.UNKNOWN, Difference.Kind.LINK, Difference.Kind.TOPIC);
 
-    private record Difference(String topic, int partition, String detail) {}
+    private record Mismatch(String topic, int partition, String detail) {}
 
     @Mixin
     private final TopicSelection topics = new TopicSelection();
 
-    private final List<Difference> shown = new ArrayList<>();
+    private final List<Mismatch> shown = new ArrayList<>();
+    private final List<String> notCompared = new ArrayList<>();
     private long partitions;
     private long records;
     private long skipped;
@@ -49,6 +57,7 @@ final class LinkVerify extends NamedLinkCommand {
         for (var mirror : mirrors)
             for (int partition = 0; partition < mirror.partitions().size(); partition++)
                 compare(links, polling, mirror.topic(), partition);
+        noteOmissions(links, mirrors);
         if (json) printJson();
         else printText();
         return differences > 0 ? ExitCode.FAILED : ExitCode.OK;
@@ -65,7 +74,7 @@ final class LinkVerify extends NamedLinkCommand {
             records += step.records();
             skipped += step.skipped();
             for (var detail : step.differences())
-                if (++differences <= MAX_SHOWN) shown.add(new Difference(topic, partition, detail));
+                if (++differences <= MAX_SHOWN) shown.add(new Mismatch(topic, partition, detail));
             end = Math.min(end, step.endOffset());
             if (step.nextOffset() <= offset && offset < end)
                 throw new CommandException(
@@ -76,6 +85,17 @@ final class LinkVerify extends NamedLinkCommand {
             polling.report(summary() + " so far");
         }
         partitions++;
+    }
+
+    private void noteOmissions(LinkRequests links, List<MirrorStatus> mirrors) throws InterruptedException {
+        var behind = mirrors.stream()
+                .filter(mirror -> !mirror.state().isDetached() && !Lag.NONE.equals(mirror.lag()))
+                .toList();
+        if (!behind.isEmpty()) notCompared.add("what was not copied yet; the lag was " + LinkText.lag(behind));
+        for (var found : links.checkIfPossible(new LinkRequest.Check(name)))
+            if (OMISSIONS.contains(found.kind())
+                    && (found.name().isEmpty() || topics.patterns().matches(found.name())))
+                notCompared.add(found.reason());
     }
 
     private String summary() {
@@ -91,8 +111,9 @@ final class LinkVerify extends NamedLinkCommand {
             out().println("%s, partition %d: %s".formatted(each.topic(), each.partition(), each.detail()));
         out().println(summary());
         if (skipped > 0)
-            out().println("skipped %s that one side has deleted or compacted"
+            out().println("skipped %s that one side has deleted or compacted, or that lie before --start"
                     .formatted(CountFormat.format(skipped, "record")));
+        notCompared.forEach(reason -> out().println("not compared: " + reason));
     }
 
     private void printJson() {
@@ -109,6 +130,8 @@ final class LinkVerify extends NamedLinkCommand {
                 "differenceCount",
                 differences,
                 "differences",
-                details));
+                details,
+                "notCompared",
+                notCompared));
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.link.CutTransaction;
+import io.millrace.model.link.Difference;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
@@ -32,6 +33,8 @@ class LinkCommandsTest {
     private static final LinkSpec SPEC = LinkSpec.of("east:9092", NamePatterns.ALL, "");
     private static final LinkAnswer PLAN =
             new LinkAnswer.Plan("id", List.of(PlanItem.copied(PlanItem.Kind.TOPIC, "orders", "orders", "")));
+    private static final LinkAnswer CHECKED =
+            new LinkAnswer.Checked(List.of(new Difference(Difference.Kind.TOPIC, "old", "old is left out", "copy it")));
     private static final LinkAnswer COPYING = link(MirrorState.COPYING, State.COPYING);
 
     private static PartitionStatus partition(State state, @Nullable Trouble trouble) {
@@ -62,7 +65,7 @@ class LinkCommandsTest {
 
     @Test
     void everyOptionOfCreateReachesTheCluster() throws Exception {
-        var cluster = new ScriptedLinks(PLAN);
+        var cluster = new ScriptedLinks(PLAN, CHECKED);
 
         cluster.run(
                         new LinkCreate(),
@@ -80,7 +83,11 @@ class LinkCommandsTest {
                 86_400_000,
                 2 << 20,
                 new TreeMap<>());
-        assertEquals(List.of(new LinkRequest.Create("east", spec, SourceConfig.NONE, true)), cluster.requests);
+        assertEquals(
+                List.of(
+                        new LinkRequest.Create("east", spec, SourceConfig.NONE, true),
+                        new LinkRequest.Check("east", spec, SourceConfig.NONE)),
+                cluster.requests);
     }
 
     @Test
@@ -133,6 +140,7 @@ class LinkCommandsTest {
     void aPromotionIsFollowedUntilThePartitionsAreWritable() throws Exception {
         var cluster = new ScriptedLinks(
                 COPYING,
+                CHECKED,
                 link(MirrorState.HOLDING, State.COPYING),
                 new LinkAnswer.Failed(Errors.NOT_CONTROLLER, "no controller"),
                 link(MirrorState.PROMOTED, State.WAITING),
@@ -144,7 +152,8 @@ class LinkCommandsTest {
 
         var run = cluster.run(new LinkPromote(), "east --yes").exits(0);
 
-        assertEquals(new LinkRequest.Promote("east", NamePatterns.ALL, 60_000), cluster.requests.get(1));
+        assertEquals(new LinkRequest.Promote("east", NamePatterns.ALL, 60_000), cluster.requests.get(2));
+        assertContains(run.err(), "warning: old is left out", "copy it");
         assertContains(run.out(), "promoted 1 topic with 1 partition", "warning: stray records");
     }
 
@@ -152,6 +161,7 @@ class LinkCommandsTest {
     void aRollbackFailsWithItsReason() throws Exception {
         var cluster = new ScriptedLinks(
                 COPYING,
+                new LinkAnswer.Failed(Errors.INVALID_REQUEST, "an older release"),
                 link(MirrorState.HOLDING, State.COPYING),
                 link(MirrorState.COPYING, "a transaction is open", List.of(partition(State.COPYING, null))));
 
@@ -174,7 +184,10 @@ class LinkCommandsTest {
     @ParameterizedTest
     @CsvSource({"east, 2", "east --dry-run --yes, 0"})
     void nothingChangesWithoutConfirmationOrInADryRun(String arguments, int exitCode) throws Exception {
-        for (var command : List.of(new LinkPromote(), new LinkFailover(), new LinkDelete(), new LinkResume())) {
+        var checked = new ScriptedLinks(COPYING, CHECKED);
+        checked.run(new LinkPromote(), arguments).exits(exitCode);
+        assertEquals(List.of(new LinkRequest.Describe("east"), new LinkRequest.Check("east")), checked.requests);
+        for (var command : List.of(new LinkFailover(), new LinkDelete(), new LinkResume())) {
             var cluster = new ScriptedLinks(COPYING);
             cluster.run(command, arguments + (command instanceof LinkResume ? " --truncate" : ""))
                     .exits(exitCode);
@@ -205,12 +218,30 @@ class LinkCommandsTest {
         var cluster = new ScriptedLinks(
                 COPYING,
                 new LinkAnswer.Verified(3, 5, 2, 0, List.of("offset 1 differs")),
-                new LinkAnswer.Verified(6, 9, 3, 0, List.of()));
+                new LinkAnswer.Verified(6, 9, 3, 0, List.of()),
+                CHECKED);
 
         assertContains(
                 cluster.run(new LinkVerify(), "east").exits(1).out(),
                 "orders, partition 0: offset 1 differs",
-                "5 equal records, 1 difference");
-        assertEquals(new LinkRequest.Verify("east", "orders", 0, 3), cluster.requests.getLast());
+                "5 equal records, 1 difference",
+                "not compared: old is left out");
+        assertEquals(new LinkRequest.Verify("east", "orders", 0, 3), cluster.requests.get(2));
+    }
+
+    @Test
+    void aCheckFailsIfAnythingWouldDiffer() throws Exception {
+        assertContains(
+                new ScriptedLinks(CHECKED)
+                        .run(new LinkCheckCommand(), "east")
+                        .exits(1)
+                        .out(),
+                "topic: old is left out\n  copy it");
+        assertContains(
+                new ScriptedLinks(new LinkAnswer.Checked(List.of()))
+                        .run(new LinkCheckCommand(), "east --json")
+                        .exits(0)
+                        .out(),
+                "{\"differences\":[]}");
     }
 }

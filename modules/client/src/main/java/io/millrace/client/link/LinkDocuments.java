@@ -2,6 +2,7 @@ package io.millrace.client.link;
 
 import io.millrace.client.FieldNames;
 import io.millrace.model.link.CutTransaction;
+import io.millrace.model.link.Difference;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkStatus;
@@ -40,6 +41,29 @@ public enum LinkDocuments {
                 .put("dry_run", isDryRun)
                 .text("source_cluster_id", plan.sourceClusterId())
                 .put("items", plan.items().stream().map(this::item).toList())
+                .values;
+    }
+
+    /// A document with the result of a check as a further field.
+    public Map<String, @Nullable Object> with(Map<String, @Nullable Object> document, List<Difference> differences) {
+        var fields = new Fields();
+        fields.values.putAll(document);
+        return fields.put(
+                        "differences",
+                        differences.stream().map(this::difference).toList())
+                .values;
+    }
+
+    public Map<String, @Nullable Object> check(List<Difference> differences) {
+        return with(new Fields().values, differences);
+    }
+
+    private Object difference(Difference difference) {
+        return new Fields()
+                .constant("kind", difference.kind())
+                .text("name", difference.name())
+                .put("reason", difference.reason())
+                .put("remedy", difference.remedy())
                 .values;
     }
 

@@ -4,6 +4,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.metadata.link.LinkCodec;
+import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkStatus;
@@ -59,6 +60,19 @@ public final class LinkRequests {
 
     public LinkAnswer.Verified verify(LinkRequest.Verify step) throws IOException, InterruptedException {
         return send(step, LinkAnswer.Verified.class);
+    }
+
+    public List<Difference> check(String name) throws IOException, InterruptedException {
+        return send(new LinkRequest.Check(name), LinkAnswer.Checked.class).differences();
+    }
+
+    /// The check that goes with another operation, which it must not fail: the node may run an older release.
+    public List<Difference> checkIfPossible(LinkRequest.Check request) throws InterruptedException {
+        try {
+            return send(request, LinkAnswer.Checked.class).differences();
+        } catch (IOException e) {
+            return List.of(Difference.unknown("the link", String.valueOf(e.getMessage())));
+        }
     }
 
     private <A extends LinkAnswer> A send(LinkRequest request, Class<A> expected)

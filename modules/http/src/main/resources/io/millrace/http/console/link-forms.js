@@ -6,7 +6,7 @@ import {field, openDialog} from './dialog.js';
 import {count} from './format.js';
 import {note} from './note.js';
 import {problemText} from './problem.js';
-import {button, patterns, words} from './link-parts.js';
+import {button, differenceList, patterns, words} from './link-parts.js';
 
 const MAX_ITEMS = 200;
 const MIB = 1 << 20;
@@ -17,7 +17,11 @@ const input = (name, attributes) => h('input', {name, autocomplete: 'off', spell
 const select = (name, ...values) => h('select', {name}, values.map(value => h('option', null, value)));
 const pem = name => h('textarea', {name, rows: 2, spellcheck: 'false', placeholder: '-----BEGIN'});
 const checkbox = (name, checked, text) => h('p', null, h('label', null, h('input', {type: 'checkbox', name, checked}), ' ', text));
-const showLink = ({name}) => location.assign(path`#/links/${name}`);
+
+function showLink({name}, {differences}) {
+  location.assign(path`#/links/${name}`);
+  if (differences?.length) note(`Differences after the cutover: ${count(differences.length)}. Check lists them.`);
+}
 
 export function create() {
   openWithPreview({
@@ -82,7 +86,7 @@ function openWithPreview({request, done, content, verb = 'copied', ...options}) 
     if (!form.reportValidity()) return;
     replace(preview, 'Checking…');
     post(Object.fromEntries(new FormData(form)), true).then(
-      plan => replace(preview, planText(plan.items, verb)),
+      plan => replace(preview, planText(plan.items, verb), differenceList(plan)),
       error => replace(preview, h('div', {class: 'error'}, problemText(error))))
       .then(() => preview.scrollIntoView({block: 'nearest'}));
   };

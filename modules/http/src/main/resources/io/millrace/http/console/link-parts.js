@@ -1,7 +1,8 @@
 // What the pages about links have in common.
 
 import {h} from './dom.js';
-import {count, duration} from './format.js';
+import {command} from './command.js';
+import {count, duration, plural} from './format.js';
 
 const COLOURS = {copying: 'good', forwarding: 'good', promoted: '', writable: '', stopped: 'bad'};
 
@@ -9,6 +10,12 @@ export const words = name => name.replaceAll('_', ' ');
 export const badge = state => h('span', {class: `badge ${COLOURS[state] ?? 'warn'}`}, words(state));
 export const button = (text, click, kind) => h('button', {type: 'button', class: kind, click}, text);
 export const patterns = text => text.split(/[\s,]+/).filter(Boolean);
+
+/// What a check of a link has found.
+export const differenceList = ({differences}) => differences && [
+  h('p', {class: 'summary'}, `${plural(differences.length, 'difference')} after the cutover`),
+  differences.map(({reason, remedy}) => h('div', {class: 'problem'}, h('strong', null, reason), h('p', null, command(remedy)))),
+];
 
 /// Whether a link or a mirror has cut over. It has no lag then.
 export const isDetached = ({state}) => state === 'promoted' || state === 'failed_over';

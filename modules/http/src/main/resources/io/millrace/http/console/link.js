@@ -7,7 +7,7 @@ import {command} from './command.js';
 import {field, openDialog} from './dialog.js';
 import {count, plural, time} from './format.js';
 import {problemText} from './problem.js';
-import {STATE_COLUMNS, badge, button, isDetached, lagInMessages, lagInTime, patterns} from './link-parts.js';
+import {STATE_COLUMNS, badge, button, differenceList, isDetached, lagInMessages, lagInTime, patterns} from './link-parts.js';
 import {alter, topicsField} from './link-forms.js';
 
 const MAX_LINES = 20;
@@ -99,6 +99,7 @@ function actions(page) {
     stopped > 0 && button('Repair partitions', () => repair(page)),
     state === 'copying' && hasMirrors && direct('Forward writes', () => page.post('forward')),
     state === 'forwarding' && button('Stop forwarding', () => stopForwarding(page)),
+    direct('Check', () => check(page, page.result)),
     mirrors.length > 0 && direct('Verify', () => verify(page)),
     button('Change', () => alter(page.link, page.update)),
     hasMirrors && [button('Promote topics', () => promote(page)), button('Fail over topics', () => failOver(page), 'dangerous')],
@@ -127,14 +128,24 @@ function repair(page) {
   });
 }
 
+const differencesOf = (link, signal) => send('POST', path`links/${link.name}/check`, {body: {}, signal});
+
+async function check({link, signal}, target) {
+  replace(target, 'Checking…');
+  replace(target, differenceList(await differencesOf(link, signal)));
+}
+
 function promote(page) {
+  const checked = h('div', {class: 'preview', role: 'status'});
+  check(page, checked).catch(error => replace(checked, h('div', {class: 'error'}, problemText(error))));
   openDialog({
     title: 'Promote topics?',
     action: 'Promote',
     dangerous: true,
     content: [
       h('p', null, 'The last messages and offsets are copied, and the mirrors become writable. A Millrace source refuses writes from then on. At a Kafka source, stop the producers first.'),
-      topicsField(), field('Roll back after, in seconds', h('input', {name: 'seconds', type: 'number', min: 1, value: 60, required: true}))],
+      topicsField(), field('Roll back after, in seconds', h('input', {name: 'seconds', type: 'number', min: 1, value: 60, required: true})),
+      checked],
     submit: values => page.post('promote', {topics: patterns(values.topics), timeout_ms: values.seconds * 1000}),
   });
 }
@@ -183,5 +194,7 @@ async function verify({link, result, signal}) {
       progress.textContent = `So far ${report()}`;
     }
   }
+  const omitted = (await differencesOf(link, signal)).differences.filter(({kind}) => ['unknown', 'link', 'topic'].includes(kind));
+  progress.after(h('div', null, lines(omitted.map(({reason}) => `Not compared: ${reason}`))));
   progress.textContent = `Compared: ${report()}`;
 }

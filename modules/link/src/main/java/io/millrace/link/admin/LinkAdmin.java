@@ -1,5 +1,6 @@
 package io.millrace.link.admin;
 
+import io.millrace.link.check.LinkCheck;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.SourceText;
@@ -68,6 +69,10 @@ public final class LinkAdmin {
                                 link, topics, mirrors -> failovers(link, mirrors, topics.equals(NamePatterns.ALL))));
             case LinkRequest.Reverse reverse -> new Reversal(cluster, sources, reverse).run();
             case LinkRequest.Verify verify -> withMirrors(verify.name(), link -> verifications.step(link, verify));
+            case LinkRequest.Check(var name, var spec, var config) ->
+                spec == null
+                        ? withLink(name, link -> LinkCheck.run(cluster, link, () -> sources.open(link, cluster.loop())))
+                        : creation.check(name, spec, config);
             case LinkRequest.Unfence unfence -> unfence(unfence);
         };
     }

@@ -1,7 +1,9 @@
 package io.millrace.link.admin;
 
+import io.millrace.link.check.LinkCheck;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.cluster.Replies;
+import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.Reply;
 import io.millrace.link.duty.LinkDuties;
@@ -11,11 +13,16 @@ import io.millrace.metadata.image.Link;
 import io.millrace.model.Promise;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
+import io.millrace.model.link.LinkSpec;
+import io.millrace.model.link.NamePatterns;
 import io.millrace.model.link.PlanItem;
 import io.millrace.model.link.SourceConfig;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -52,6 +59,34 @@ final class LinkCreation {
                     Errors.DUPLICATE_RESOURCE,
                     "link %1$s already exists: change it with `millrace link alter %1$s`".formatted(request.name()));
         var draft = new Link(cluster.newId(), request.name(), spec, new Link.Source("", ""));
+        return withStarts(draft, request.config(), resolved -> create(resolved, request));
+    }
+
+    /// Checks a link that does not exist yet.
+    Promise<LinkAnswer> check(String name, LinkSpec spec, SourceConfig config) {
+        var problem = LinkValidation.check(name, spec, config);
+        if (!problem.isEmpty()) return Answers.invalid(problem);
+        return withStarts(
+                new Link(cluster.newId(), name, spec, new Link.Source("", "")),
+                config,
+                draft -> LinkCheck.run(cluster, draft, () -> open(draft, config)));
+    }
+
+    private Promise<LinkAnswer> withStarts(Link draft, SourceConfig config, Function<Link, Promise<LinkAnswer>> next) {
+        return draft.spec().isBridge()
+                ? next.apply(draft)
+                : Answers.fromSource(
+                        open(draft, config),
+                        source -> StartOffsets.resolve(source, draft, NamePatterns.NONE, cluster.image()),
+                        next);
+    }
+
+    private Reply<SourceCluster> open(Link link, SourceConfig config) {
+        return sources.open(link.spec().from(), link.source().clusterId(), config, cluster.loop());
+    }
+
+    private Promise<LinkAnswer> create(Link draft, LinkRequest.Create request) {
+        var spec = draft.spec();
         return plan(draft, request.config()).flatMap(answer -> {
             if (!(answer instanceof LinkAnswer.Plan plan) || request.isDryRun()) return Promise.completed(answer);
             var link = draft.with(
@@ -77,7 +112,7 @@ final class LinkCreation {
         return later;
     }
 
-    /// The source is asked only if its address or the credentials change, so the rest can change while it is away.
+    /// The source must answer only if its address or the credentials change, so the rest can change while it is away.
     Promise<LinkAnswer> alter(Link link, LinkRequest.Alter request, Supplier<Promise<LinkAnswer>> whenDone) {
         var spec = request.spec();
         var opened = request.config() == null ? sources.configOf(link) : Reply.of(request.config());
@@ -93,12 +128,34 @@ final class LinkCreation {
         // or an administrator could have the stored password sent to a server of their own
         if (isMoved && request.config() == null && !config.value().equals(SourceConfig.NONE))
             return Answers.invalid("another address needs the credentials again: add --source-config FILE");
-        var command = new LinkCommand.AlterLink(
-                link.id(), spec, sources.secrets().seal(config.value(), link.id(), cluster.newId()));
-        Supplier<Promise<LinkAnswer>> store = () -> Answers.after(cluster.submit(command), whenDone);
+        var sealed = sources.secrets().seal(config.value(), link.id(), cluster.newId());
+        Supplier<Promise<LinkAnswer>> store = () -> alteredStarts(link, spec, config.value())
+                .flatMap(starts -> Answers.after(
+                        cluster.submit(new LinkCommand.AlterLink(link.id(), spec, sealed, starts)), whenDone));
         return isMoved || request.config() != null
                 ? withCheckedSource(link.with(spec, link.source()), config.value(), store)
                 : store.get();
+    }
+
+    /// A new start is resolved for all topics, and the old start for the topics that are added.
+    private Promise<SortedMap<String, Link.Start>> alteredStarts(Link link, LinkSpec spec, SourceConfig config) {
+        boolean hasSameStart = spec.startMs() == link.spec().startMs();
+        if (spec.isBridge() || (hasSameStart && spec.topics().equals(link.spec().topics())))
+            return Promise.completed(link.starts());
+        var altered = link.with(spec, link.source()).withStarts(hasSameStart ? link.starts() : new TreeMap<>());
+        var resolved = hasSameStart ? link.spec().topics() : NamePatterns.NONE;
+        return Sources.use(
+                        open(altered, config),
+                        source -> StartOffsets.resolve(source, altered, resolved, cluster.image()))
+                .map(reply -> {
+                    if (reply instanceof Reply.Answered<Link> found)
+                        return found.value().starts();
+                    LOG.warn(
+                            "link {} copies further topics from their beginning: {}",
+                            link.name(),
+                            Replies.failureOf(reply));
+                    return altered.starts();
+                });
     }
 
     private Promise<LinkAnswer> withCheckedSource(Link link, SourceConfig config, Supplier<Promise<LinkAnswer>> next) {
@@ -116,13 +173,10 @@ final class LinkCreation {
                     .map(bridges -> bridges.plan(link.name(), link.spec(), config, cluster.loop()))
                     .orElseGet(() -> Answers.failed(
                             Errors.COORDINATOR_LOAD_IN_PROGRESS, "the node is still starting: try again"));
-        return Answers.fromSource(
-                sources.open(link.spec().from(), link.source().clusterId(), config, cluster.loop()),
-                source -> LinkPlan.of(source, link, cluster.image()),
-                plan -> {
-                    var problem = LinkValidation.checkSource(cluster.image(), plan.sourceClusterId());
-                    return problem.isEmpty() ? Promise.completed(plan) : Answers.invalid(problem);
-                });
+        return Answers.fromSource(open(link, config), source -> LinkPlan.of(source, link, cluster.image()), plan -> {
+            var problem = LinkValidation.checkSource(cluster.image(), plan.sourceClusterId());
+            return problem.isEmpty() ? Promise.completed(plan) : Answers.invalid(problem);
+        });
     }
 
     /// Does not wait for the source, which may be gone.

@@ -1,5 +1,6 @@
 package io.millrace.link.admin;
 
+import io.millrace.link.check.FirstBatches;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.GroupRequests.ListedGroup;
 import io.millrace.link.cluster.Replies;
@@ -14,6 +15,7 @@ import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Acl;
+import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.NamePatterns;
@@ -21,9 +23,6 @@ import io.millrace.model.link.PlanItem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /// Lists what a link copies, and what has to be moved by other means.
 final class LinkPlan {
@@ -40,22 +39,31 @@ final class LinkPlan {
 
     static Promise<Reply<LinkAnswer.Plan>> of(SourceCluster source, Link link, ClusterImage image) {
         return Replies.then(SourceSnapshot.take(source, link, image), snapshot -> {
-            var topics = new TopicPlan(link, snapshot, image).items();
-            var names = new TreeMap<String, String>();
-            for (var item : topics) if (item.isCopied()) names.put(item.name(), item.localName());
-            return groups(source, link.spec(), names)
-                    .flatMap(groups -> acls(source, link.spec(), names, snapshot)
-                            .map(acls -> Reply.of(new LinkAnswer.Plan(
-                                    snapshot.metadata().clusterId(),
-                                    Stream.of(
-                                                    topics,
-                                                    unmatched(link.spec(), snapshot),
-                                                    groups,
-                                                    List.of(acls),
-                                                    NEVER_COPIED)
-                                            .flatMap(List::stream)
-                                            .toList()))));
+            var plan = new TopicPlan(link, snapshot, image);
+            var parts = List.of(
+                    topics(source, link, plan, snapshot, image),
+                    Promise.completed(unmatched(link.spec(), snapshot)),
+                    groups(source, link.spec(), plan.names()),
+                    acls(source, link.spec(), plan, snapshot, image).map(List::of),
+                    Promise.completed(NEVER_COPIED));
+            return Promise.allOf(parts)
+                    .map(items -> Reply.of(new LinkAnswer.Plan(
+                            snapshot.metadata().clusterId(),
+                            items.stream().flatMap(List::stream).toList())));
         });
+    }
+
+    private static Promise<List<PlanItem>> topics(
+            SourceCluster source, Link link, TopicPlan plan, SourceSnapshot snapshot, ClusterImage image) {
+        return FirstBatches.check(source, link, plan, snapshot, image)
+                .map(differences -> plan.items().stream()
+                        .map(item -> differences.stream()
+                                .filter(found -> found.kind() == Difference.Kind.TOPIC
+                                        && found.name().equals(item.localName()))
+                                .findFirst()
+                                .map(found -> PlanItem.skipped(item.kind(), item.name(), found.reason()))
+                                .orElse(item))
+                        .toList());
     }
 
     private static List<PlanItem> unmatched(LinkSpec spec, SourceSnapshot snapshot) {
@@ -106,10 +114,10 @@ final class LinkPlan {
     }
 
     private static Promise<PlanItem> acls(
-            SourceCluster source, LinkSpec spec, NavigableMap<String, String> topics, SourceSnapshot snapshot) {
+            SourceCluster source, LinkSpec spec, TopicPlan plan, SourceSnapshot snapshot, ClusterImage image) {
         if (!spec.copiesAcls())
             return Promise.completed(PlanItem.skipped(PlanItem.Kind.ACLS, "", "add --acls to copy them"));
-        return AclSync.fetch(source, spec, topics, snapshot)
+        return AclSync.fetch(source, spec, plan, snapshot, image)
                 .map(reply -> reply instanceof Reply.Answered<List<Acl>> acls
                         ? PlanItem.copied(
                                 PlanItem.Kind.ACLS,

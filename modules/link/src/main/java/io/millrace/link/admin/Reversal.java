@@ -140,7 +140,8 @@ final class Reversal {
                                 link.spec().topics(),
                                 link.spec().copiesSchemas(),
                                 link.spec().copiesAcls()),
-                        sealed)
+                        sealed,
+                        new TreeMap<>())
                 : new LinkCommand.CreateLink(link.with(spec(), new Link.Source(clusterId, sealed)));
     }
 

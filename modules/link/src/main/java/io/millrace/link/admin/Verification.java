@@ -59,11 +59,15 @@ final class Verification {
                             .fork();
                     long end = fork == null ? local.end() : Math.min(fork.offset(), local.end());
                     var wanted = new OffsetRange(Math.min(Math.max(offset, local.first()), end), end);
-                    if (wanted.first() == end) return answer(end, end);
+
                     var there = metadata.find(mirror.origin(), here.index()).orElse(null);
-                    if (there == null) return missingAtSource(wanted);
-                    return Replies.then(
-                            PartitionRequests.range(source, there), remote -> compare(there, wanted, remote));
+                    if (there == null) return wanted.first() == end ? answer(end, end) : missingAtSource(wanted);
+                    return Replies.then(PartitionRequests.range(source, there), remote -> {
+                        // only the source has the records before the start of the mirror
+                        skipped +=
+                                Math.max(0, Math.min(wanted.first(), remote.end()) - Math.max(offset, remote.first()));
+                        return compare(there, wanted, remote);
+                    });
                 }));
     }
 

@@ -120,6 +120,15 @@ public final class PartitionRequests {
         });
     }
 
+    /// Why the batch at `offset` cannot be copied; empty if it can, or there is none.
+    public static Promise<Reply<String>> problemAt(Brokers brokers, PartitionAddress address, long offset) {
+        return Replies.then(
+                fetch(brokers, address, offset, new FetchRequestData().setMaxBytes(1)),
+                partition -> partition.errorCode() != 0
+                        ? failed(address, partition.errorCode())
+                        : Replies.answered(FetchedBatches.of(partition).problem()));
+    }
+
     /// Whether `offset` is before the log start or after the log end.
     public static Promise<Reply<Boolean>> isOutOfRange(Brokers brokers, PartitionAddress address, long offset) {
         return Replies.map(read(brokers, address, offset, new FetchRequestData().setMaxBytes(1)), Read::isOutOfRange);
@@ -137,6 +146,18 @@ public final class PartitionRequests {
                 offset(brokers, address, EARLIEST),
                 start -> Replies.map(
                         offset(brokers, address, LATEST), end -> new OffsetRange(Math.min(start, end), end)));
+    }
+
+    /// Where the records from a time on begin. The ends are looked up first, so that no record is missed that
+    /// arrives between the two requests.
+    public static Promise<Reply<Map<TopicPartition, Long>>> offsetsSince(
+            Brokers brokers, List<PartitionAddress> addresses, long timeMs) {
+        return Replies.then(
+                offsets(brokers, addresses, LATEST),
+                ends -> Replies.map(offsets(brokers, addresses, timeMs), found -> {
+                    found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
+                    return found;
+                }));
     }
 
     /// Like [#offset], for many partitions. Fails unless all of them answer.

@@ -50,6 +50,7 @@ public final class SourceCluster implements Brokers {
     /// Gets the requests that any broker can answer, until it fails.
     private HostPort contact;
 
+    private int controller = -1;
     private boolean isClosed;
 
     /// @param clusterId empty if it is not known yet
@@ -98,6 +99,7 @@ public final class SourceCluster implements Brokers {
         if (response.brokers().isEmpty() || response.brokers().size() > MAX_BROKERS)
             return Replies.failed(
                     "%s names %d brokers".formatted(asked, response.brokers().size()));
+        controller = response.controllerId();
         brokers.clear();
         for (var broker : response.brokers()) brokers.put(broker.nodeId(), new HostPort(broker.host(), broker.port()));
         var known = new HashSet<>(addresses());
@@ -123,6 +125,12 @@ public final class SourceCluster implements Brokers {
 
     public <R extends ApiMessage> Promise<Reply<R>> sendToAny(Call<R> call) {
         return send(new Channel(contact, CONTROL_CHANNEL), call, TIMEOUT);
+    }
+
+    /// In a cluster with ZooKeeper, only the controller creates topics.
+    public <R extends ApiMessage> Promise<Reply<R>> sendToController(Call<R> call) {
+        return Replies.then(
+                metadata(List.of()), _ -> brokers.containsKey(controller) ? send(controller, call) : sendToAny(call));
     }
 
     @Override

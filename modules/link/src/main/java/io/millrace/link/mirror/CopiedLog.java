@@ -1,7 +1,6 @@
 package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.FetchedBatches;
-import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
 import io.millrace.link.cluster.Replies;
 import io.millrace.link.connection.Reply;
@@ -28,6 +27,7 @@ final class CopiedLog {
     private final LedMirror mirror;
     private final LagTracker lag;
     private @Nullable BatchIdentity last;
+    private CompactionAudit.Holes harmlessHoles = CompactionAudit.Holes.NONE;
     private long bytesSinceMark;
     private long mark;
     private long previousMark;
@@ -44,14 +44,8 @@ final class CopiedLog {
         var partition = mirror.partition();
         long end = partition.logEndOffset();
         if (end <= partition.tiers().localStartOffset()) return Replies.answered(new CopiedLog(mirror, lag, null));
-        var address = new PartitionAddress(
-                partition.topic(),
-                partition.topicId(),
-                partition.id().index(),
-                mirror.cluster().nodeId(),
-                -1);
         return Replies.map(
-                PartitionRequests.read(mirror.cluster(), address, end - 1, 1),
+                PartitionRequests.read(mirror.cluster(), mirror.address(), end - 1, 1),
                 read -> new CopiedLog(
                         mirror,
                         lag,
@@ -90,6 +84,7 @@ final class CopiedLog {
         long end = mirror.partition().logEndOffset();
         int epoch = Math.max(mirror.log().lastEpoch(), 0);
         boolean mayBePurged = mayBePurged();
+        if (!mayBePurged) harmlessHoles = CompactionAudit.Holes.NONE;
         for (var batch : fetched.batches()) {
             if (batch.endOffset() <= end) continue;
             if (batch.partitionLeaderEpoch() < 0) batch.setBaseOffsetAndEpoch(batch.baseOffset(), epoch);
@@ -98,7 +93,7 @@ final class CopiedLog {
                         Stop.Kind.DIVERGED,
                         -1,
                         "the batch that the source has at offset %d does not continue what was copied".formatted(end));
-            if (mayBePurged && (batch.baseOffset() > end || !BatchIdentity.hasAllRecords(batch)))
+            if (mayBePurged && CompactionAudit.Holes.isHole(end, batch) && !harmlessHoles.contains(end, batch))
                 return new Stop(
                         Stop.Kind.PURGED,
                         end,
@@ -125,6 +120,11 @@ final class CopiedLog {
                 || mirror.partition().logStartOffset() == mirror.partition().logEndOffset()) return false;
         long currentAtMs = Math.max(mirror.stored().currentAtMs(), lag.currentAtMs());
         return currentAtMs > 0 && mirror.cluster().clock().wallMs() - currentAtMs > compaction.deleteRetentionMs();
+    }
+
+    /// They hold only for the leader that was audited, since each replica compacts by itself.
+    void setHarmlessHoles(CompactionAudit.Holes holes) {
+        harmlessHoles = holes;
     }
 
     /// Tells the next leader when the mirror was last current, four times in `delete.retention.ms`.

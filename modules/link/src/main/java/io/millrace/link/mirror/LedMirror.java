@@ -1,6 +1,7 @@
 package io.millrace.link.mirror;
 
 import io.millrace.link.cluster.LocalCluster;
+import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.metadata.image.MirrorPartition;
 import io.millrace.model.link.MirrorState;
@@ -16,6 +17,11 @@ record LedMirror(Partition partition, LocalCluster cluster, PartitionUpdates upd
 
     MirrorLog log() {
         return partition.mirror();
+    }
+
+    PartitionAddress address() {
+        return new PartitionAddress(
+                partition.topic(), partition.topicId(), partition.id().index(), cluster.nodeId(), -1);
     }
 
     MirrorPartition stored() {

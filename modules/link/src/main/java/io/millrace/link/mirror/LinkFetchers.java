@@ -11,6 +11,7 @@ import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.MirrorState;
+import io.millrace.request.ConcurrencyLimiter;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -20,12 +21,16 @@ import java.util.TreeMap;
 /// [MirrorFetcher] for each of these brokers. Replaced when the source or the limits of the link change.
 final class LinkFetchers {
 
+    /// Each audit holds megabytes; further partitions wait.
+    private static final int MAX_AUDITS = 2;
+
     private final Link link;
     private final SourceCluster source;
     private final LocalCluster cluster;
     private final LinkTraffic traffic;
     private final Set<PartitionCopy> copies = new LinkedHashSet<>();
     private final Map<Integer, MirrorFetcher> fetchers = new TreeMap<>();
+    private final CompactionAudit.Limits audits;
     private long bytesPerSecond;
     private boolean isLocating;
 
@@ -34,6 +39,9 @@ final class LinkFetchers {
         this.source = source;
         this.cluster = cluster;
         this.traffic = traffic;
+        this.audits = new CompactionAudit.Limits(
+                new ConcurrencyLimiter(MAX_AUDITS),
+                bytes -> traffic.onCopied(bytes, bytesPerSecond, cluster.clock().monotonicNs()));
         shareLimit();
     }
 
@@ -62,7 +70,7 @@ final class LinkFetchers {
 
     void tick() {
         for (var copy : copies) {
-            copy.tick(link.spec());
+            copy.tick(link, audits);
             var address = copy.address();
             if (address != null)
                 fetchers.computeIfAbsent(

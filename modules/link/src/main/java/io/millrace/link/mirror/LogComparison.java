@@ -8,6 +8,7 @@ import io.millrace.link.connection.Reply;
 import io.millrace.log.EpochEnd;
 import io.millrace.metadata.controller.RecoveredMetadata;
 import io.millrace.model.Promise;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out whether the log of the source continues the log of a mirror. Runs before the first fetch from a
@@ -128,14 +129,17 @@ final class LogComparison {
                 : CONTINUES;
     }
 
-    /// Where a new mirror begins that is to have the records from `startMs` on. The end is looked up first, so
-    /// that no record is missed that arrives between the two requests.
-    Promise<Reply<Verdict>> findStart(long startMs) {
+    /// Where a new mirror begins that is to have the records from `startMs` on. The time is looked up again, because a
+    /// topic without an id may have been created again.
+    ///
+    /// @param limit the mirror begins there at the latest, unless the source has deleted that offset
+    Promise<Reply<Verdict>> findStart(long startMs, long limit) {
         return Replies.then(
-                PartitionRequests.offset(source, address, PartitionRequests.LATEST),
-                latest -> Replies.map(PartitionRequests.offset(source, address, startMs), found -> {
-                    long start = found < 0 ? latest : found;
-                    return start > end ? new Verdict.StartsAt(start) : CONTINUES;
-                }));
+                PartitionRequests.offsetsSince(source, List.of(address), startMs),
+                found ->
+                        Replies.map(PartitionRequests.offset(source, address, PartitionRequests.EARLIEST), earliest -> {
+                            long start = Math.max(earliest, Math.min(limit, found.getOrDefault(address.name(), 0L)));
+                            return start > end ? new Verdict.StartsAt(start) : CONTINUES;
+                        }));
     }
 }

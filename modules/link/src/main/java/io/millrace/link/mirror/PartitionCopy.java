@@ -8,14 +8,16 @@ import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.SourceMetadata;
 import io.millrace.link.connection.Reply;
 import io.millrace.link.query.ReplicaReport;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.MirrorPartition;
 import io.millrace.metadata.image.MirrorPartition.Stop;
 import io.millrace.model.RetryDelay;
 import io.millrace.model.link.Lag;
-import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.Trouble;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -51,6 +53,9 @@ final class PartitionCopy {
         /// @param firstOffset nothing before it is fetched
         record Fetching(PartitionAddress address, long firstOffset) implements State {}
 
+        /// Stops unless a [CompactionAudit] shows that nothing is missing.
+        record Doubting(PartitionAddress address, Stop stop) implements State {}
+
         /// The metadata does not have the stop yet.
         record Stopping(Stop stop) implements State {}
 
@@ -85,16 +90,19 @@ final class PartitionCopy {
     }
 
     /// Does what is due besides fetching.
-    void tick(LinkSpec spec) {
+    void tick(Link link, CompactionAudit.Limits audits) {
         var stored = mirror.stored();
         if (stored.stop() != null) state = new State.Stopped();
         switch (state) {
             case State.Unlocated _, State.Comparing _ -> {}
             case State.Located(var address) -> {
                 if (mirror.ensureEpochAbove(address.leaderEpoch())
-                        && (log != null || mirror.log().isSettled())) compare(address, spec);
+                        && (log != null || mirror.log().isSettled())) compare(address, link);
             }
             case State.Fetching fetching -> followSource(stored, fetching);
+            case State.Doubting(var address, var stop) -> {
+                if (mirror.log().isSettled()) audit(address, stop, audits);
+            }
             case State.Stopping(var stop) -> mirror.store(stored.withStop(stop));
             case State.Stopped _ -> {
                 if (stored.stop() == null) state = new State.Unlocated(nowNs());
@@ -121,19 +129,22 @@ final class PartitionCopy {
         else state = new State.Located(address);
     }
 
-    private void compare(PartitionAddress address, LinkSpec spec) {
+    private void compare(PartitionAddress address, Link link) {
         state = new State.Comparing();
         var opened = log == null ? CopiedLog.open(mirror, lag) : Replies.answered(log);
         Replies.then(opened, copied -> {
                     log = copied;
+                    copied.setHarmlessHoles(CompactionAudit.Holes.NONE);
                     var comparison = new LogComparison(source, address, mirror, copied.last());
                     boolean isNew = copied.last() == null && mirror.stored().equals(MirrorPartition.NEW);
                     // a table needs all its keys
                     boolean startsLater = isNew
-                            && spec.startMs() >= 0
+                            && link.spec().startMs() >= 0
                             && !origin.isDelayLog()
                             && !mirror.log().config().compaction().isEnabled();
-                    return startsLater ? comparison.findStart(spec.startMs()) : comparison.run();
+                    return startsLater
+                            ? comparison.findStart(link.spec().startMs(), latestStart(link, address))
+                            : comparison.run();
                 })
                 .thenAccept(reply -> {
                     if (!(state instanceof State.Comparing) || isClosed) return;
@@ -141,6 +152,27 @@ final class PartitionCopy {
                         onCompared(address, verdict.value());
                     else onFailure(Replies.failureOf(reply));
                 });
+    }
+
+    private long latestStart(Link link, PartitionAddress address) {
+        return mirror.cluster().image().level().includes(ClusterLevel.COMPLETE_CUTOVERS)
+                ? link.startOffset(origin.topic(), origin.topicId(), address.index())
+                : Long.MAX_VALUE;
+    }
+
+    private void audit(PartitionAddress address, Stop stop, CompactionAudit.Limits limits) {
+        state = new State.Comparing();
+        new CompactionAudit(source, address, mirror, limits).run().thenAccept(reply -> {
+            if (!(state instanceof State.Comparing) || isClosed) return;
+            if (!(reply instanceof Reply.Answered<Optional<CompactionAudit.Holes>>(var holes))) {
+                onFailure(Replies.failureOf(reply));
+            } else if (holes.isEmpty()) {
+                stop(stop);
+            } else {
+                Objects.requireNonNull(log).setHarmlessHoles(holes.get());
+                state = new State.Fetching(address, 0);
+            }
+        });
     }
 
     private void onCompared(PartitionAddress address, LogComparison.Verdict verdict) {
@@ -247,7 +279,7 @@ final class PartitionCopy {
                 : null;
         if (stop == null) stop = Objects.requireNonNull(log).append(fetched);
         if (stop != null) {
-            stop(stop);
+            onRefused(position, stop);
             return false;
         }
         sourceStart = Math.clamp(
@@ -256,6 +288,18 @@ final class PartitionCopy {
                 Math.max(position.offset(), mirror.partition().logEndOffset()));
         sourceEnd = Math.min(answer.highWatermark(), FetchedBatches.MAX_OFFSET);
         return true;
+    }
+
+    private void onRefused(Position position, Stop stop) {
+        boolean isSuspicion = (stop.kind() == Stop.Kind.PURGED || stop.kind() == Stop.Kind.PURGED_MARKER)
+                && position.offset() <= mirror.partition().logEndOffset();
+        if (!isSuspicion) {
+            stop(stop);
+            return;
+        }
+        trouble = Trouble.passing("the copy is compared with its compacted source, to rule out missing tombstones");
+        lag.onFailure();
+        state = new State.Doubting(position.address(), stop);
     }
 
     void onFailure(String reason) {

@@ -31,16 +31,37 @@ public record CopiedSettings(String problem, SortedMap<String, String> followed,
             TopicSettings.DELETE_RETENTION,
             TopicSettings.MIN_COMPACTION_LAG,
             TopicSettings.MAX_MESSAGE_BYTES,
+            TopicSettings.MAX_COMPACTION_LAG,
+            TopicSettings.TIMESTAMP_AFTER_MAX_MS,
+            TopicSettings.TIMESTAMP_BEFORE_MAX_MS,
             TopicSettings.TIMESTAMP_TYPE);
+
+    /// Copied also if they are set for all topics of the source, because clients see their effects.
+    private static final List<ConfigKey<?>> INHERITED = List.of(
+            TopicSettings.COMPRESSION_TYPE,
+            TopicSettings.MAX_DECOMPRESSED_BYTES,
+            TopicSettings.MIN_CLEANABLE_RATIO,
+            TopicSettings.SEGMENT_MS);
+
+    /// Before Kafka 4.0, the limit of timestamps in each direction that has no limit of its own.
+    private static final String TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
+
+    private static final String NO_LIMIT = Long.toString(Long.MAX_VALUE);
 
     static CopiedSettings of(DescribeConfigsResult result) {
         var followed = new TreeMap<String, String>();
         var dropped = new TreeMap<String, String>();
+        var difference = "";
         for (var entry : result.configs()) {
             if (entry.value() == null) continue;
             if (isIn(ViewSettings.ALL, entry.name())) followed.put(entry.name(), entry.value());
+            else if (entry.name().equals(TIMESTAMP_DIFFERENCE)) difference = entry.value();
             else add(entry, followed, dropped);
         }
+        for (var key : List.of(TopicSettings.TIMESTAMP_AFTER_MAX_MS, TopicSettings.TIMESTAMP_BEFORE_MAX_MS))
+            if (!difference.isEmpty()
+                    && followed.getOrDefault(key.name(), NO_LIMIT).equals(NO_LIMIT))
+                add(new DescribeConfigsResourceResult().setName(key.name()).setValue(difference), followed, dropped);
         return new CopiedSettings(problem(Errors.forCode(result.errorCode()), dropped), followed, dropped);
     }
 
@@ -54,7 +75,8 @@ public record CopiedSettings(String problem, SortedMap<String, String> followed,
                         && MirrorSettings.isFollowed(name)
                         && !SettingRegistry.isTopicSettingOfKafka(name)
                         && !entry.value().equals(key.defaultText()));
-        if (!isOwn && !isIn(ESSENTIAL, name)) return;
+        boolean isInherited = entry.configSource() != ConfigSource.DEFAULT.id() && isIn(INHERITED, name);
+        if (!isOwn && !isInherited && !isIn(ESSENTIAL, name)) return;
         if (key == null) {
             dropped.put(SourceText.excerpt(name), "Millrace has no such setting");
         } else if (!MirrorSettings.isFollowed(name)) {

@@ -37,23 +37,21 @@ public final class LinkSync {
         this.offsets = new OffsetSync(cluster, source);
     }
 
-    /// Creates and updates the mirrors, views and ACLs. A queue is held at the source before its mirror is
-    /// created.
+    /// Creates and updates the mirrors, views and ACLs. A queue is held at the source, and denials are in
+    /// force, before a mirror is created.
     public Promise<Reply<SourceSnapshot>> copyTopics(Link link) {
         var taken = SourceSnapshot.take(source, link, cluster.image());
         taken.thenAccept(reply -> noteSource(link, Replies.failureOf(reply)));
         return Replies.then(taken, snapshot -> {
             var plan = new TopicPlan(link, snapshot, cluster.image());
             var topics = note(Part.EXPORTS, new ExportSync(cluster, link, snapshot).run(source, plan.topics()))
+                    .flatMap(_ -> note(Part.ACLS, AclSync.run(cluster, source, link, plan, snapshot)))
                     .flatMap(_ -> note(
                             Part.TOPICS,
                             Replies.then(
                                     TopicSync.run(cluster, link, plan, snapshot),
                                     found -> Replies.map(DeadLetterSync.run(cluster, link, snapshot), _ -> found))));
-            return Replies.then(
-                    topics,
-                    _ -> note(Part.ACLS, AclSync.run(cluster, source, link, snapshot))
-                            .map(_ -> Reply.of(snapshot)));
+            return Replies.map(topics, _ -> snapshot);
         });
     }
 

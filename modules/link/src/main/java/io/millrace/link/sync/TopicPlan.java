@@ -6,9 +6,11 @@ import io.millrace.link.cluster.SourceMetadata.SourceTopic;
 import io.millrace.link.query.LinkReport;
 import io.millrace.metadata.controller.MirrorSettings;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Export;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.MirroredTopic;
+import io.millrace.metadata.image.Topic;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.link.MirrorState;
@@ -19,6 +21,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -38,7 +41,7 @@ public final class TopicPlan {
     private static final int DELAY_SEGMENT_BYTES = 16 << 20;
 
     /// @param mirror null if it is to be created
-    record CopiedTopic(
+    public record CopiedTopic(
             String name,
             @Nullable MirroredTopic mirror,
             Mirror.Origin origin,
@@ -161,10 +164,22 @@ public final class TopicPlan {
         var clusters = new ArrayList<String>();
         if (source.report().mirrors().get(topic.id()) instanceof LinkReport.SourceMirror(var theirs, var _)
                 && (!theirs.state().isDetached()
-                        || image.topic(theirs.origin().topicId()).isPresent()))
-            clusters.addAll(theirs.origin().clusters());
+                        || image.topic(theirs.origin().topicId())
+                                .filter(local -> !isRehearsal(topic, local))
+                                .isPresent())) clusters.addAll(theirs.origin().clusters());
         clusters.add(source.metadata().clusterId());
         return new Mirror.Origin(topic.name(), topic.id(), clusters);
+    }
+
+    /// Whether the link asks for a second copy, under another name, of a topic that this cluster has handed over. A
+    /// topic that has a prefix only at the source belongs to this region, and its consumers would get it twice.
+    private boolean isRehearsal(SourceTopic topic, Topic local) {
+        boolean isHandedOver = image.links().isReadOnly(local.id())
+                || image.links().exports(local.id()).stream().anyMatch(Export::isFenced);
+        return isHandedOver
+                && !link.spec().prefix().isEmpty()
+                && local.name().endsWith(topic.name())
+                && !local.name().equals(mirrorName(link, topic.name()));
     }
 
     /// Why the records would arrive twice; empty if they would not.
@@ -233,11 +248,23 @@ public final class TopicPlan {
         return items;
     }
 
-    List<Trouble> troubles() {
+    /// The local names of the topics and views that the link copies or has copied, by their names at the source.
+    public NavigableMap<String, String> names() {
+        var names = new TreeMap<String, String>();
+        for (var mirror : mirrors.values()) {
+            var renaming = new Renaming(mirror.origin().topic(), mirror.name());
+            names.put(renaming.there(), renaming.here());
+            for (var view : image.viewsOf(mirror.id())) names.putIfAbsent(renaming.toSource(view.name()), view.name());
+        }
+        for (var item : items) if (item.isCopied() && !item.name().isEmpty()) names.put(item.name(), item.localName());
+        return names;
+    }
+
+    public List<Trouble> troubles() {
         return troubles;
     }
 
-    Collection<CopiedTopic> topics() {
+    public Collection<CopiedTopic> topics() {
         return topics.values();
     }
 

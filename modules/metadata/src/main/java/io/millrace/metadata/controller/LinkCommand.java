@@ -29,7 +29,8 @@ public sealed interface LinkCommand extends ControllerCommand {
 
     record CreateLink(Link link) implements LinkCommand {}
 
-    record AlterLink(Uuid link, LinkSpec spec, String sealedConfig) implements OfLink {}
+    record AlterLink(Uuid link, LinkSpec spec, String sealedConfig, SortedMap<String, Link.Start> starts)
+            implements OfLink {}
 
     /// The source of a link was restored, as the cluster with this id.
     record ReplaceSource(Uuid link, String clusterId) implements OfLink {}

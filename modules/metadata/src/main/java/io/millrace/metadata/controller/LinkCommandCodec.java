@@ -56,6 +56,7 @@ final class LinkCommandCodec {
             case AlterLink alter -> {
                 LinkValueCodecs.writeSpec(out, alter.spec());
                 out.text(alter.sealedConfig());
+                LinkRecordCodec.writeStarts(alter.starts(), out);
                 yield 49;
             }
             case PauseLink _ -> 50;
@@ -172,7 +173,7 @@ final class LinkCommandCodec {
     static LinkCommand read(int type, FieldReader in) {
         return switch (type) {
             case 48 -> new CreateLink(LinkRecordCodec.link(in));
-            case 49 -> new AlterLink(in.uuid(), LinkValueCodecs.readSpec(in), in.text());
+            case 49 -> new AlterLink(in.uuid(), LinkValueCodecs.readSpec(in), in.text(), LinkRecordCodec.starts(in));
             case 50 -> new PauseLink(in.uuid());
             case 51 -> new ResumeLink(in.uuid(), in.list(in::uuid), in.choice(REPAIRS));
             case 52 -> new SetForwarding(in.uuid(), in.flag());

@@ -73,7 +73,8 @@ final class LinkRules {
     private ControllerResult decide(ClusterImage image, Link link, OfLink command) {
         return switch (command) {
             case AlterLink alter ->
-                set(link.with(alter.spec(), new Link.Source(link.source().clusterId(), alter.sealedConfig())));
+                set(link.with(alter.spec(), new Link.Source(link.source().clusterId(), alter.sealedConfig()))
+                        .withStarts(alter.starts()));
             case ReplaceSource replace -> replaceSource(image, link, replace.clusterId());
             case PauseLink _ ->
                 CutoverRules.isPromoting(image, link)

@@ -1,14 +1,31 @@
 package io.millrace.metadata.image;
 
 import io.millrace.model.link.LinkSpec;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
 import org.apache.kafka.common.Uuid;
 
 /// A link that copies topics of another cluster into this cluster, or a bridge to RabbitMQ.
 ///
 /// @param id        random; a link that is deleted and created again has another id
 /// @param promotion the current or last promotion
+/// @param starts    where [LinkSpec#startMs] was when it was given, by the names of the topics at the source
 public record Link(
-        Uuid id, String name, LinkSpec spec, Source source, Mode mode, boolean isPaused, Promotion promotion) {
+        Uuid id,
+        String name,
+        LinkSpec spec,
+        Source source,
+        Mode mode,
+        boolean isPaused,
+        Promotion promotion,
+        SortedMap<String, Start> starts) {
+
+    /// Where the mirror of a topic begins.
+    ///
+    /// @param topicId at the source
+    /// @param offsets by partition number
+    public record Start(Uuid topicId, List<Long> offsets) {}
 
     /// @param clusterId    empty for a bridge
     /// @param sealedConfig how to log in, encrypted with a key that is derived from the cluster key
@@ -33,23 +50,37 @@ public record Link(
 
     /// A new link.
     public Link(Uuid id, String name, LinkSpec spec, Source source) {
-        this(id, name, spec, source, Mode.COPYING, false, Promotion.NONE);
+        this(id, name, spec, source, Mode.COPYING, false, Promotion.NONE, Collections.emptySortedMap());
     }
 
     public Link with(LinkSpec newSpec, Source newSource) {
-        return new Link(id, name, newSpec, newSource, mode, isPaused, promotion);
+        return new Link(id, name, newSpec, newSource, mode, isPaused, promotion, starts);
     }
 
     public Link with(Mode newMode) {
-        return new Link(id, name, spec, source, newMode, isPaused, promotion);
+        return new Link(id, name, spec, source, newMode, isPaused, promotion, starts);
     }
 
     public Link with(Promotion newPromotion) {
-        return new Link(id, name, spec, source, mode, isPaused, newPromotion);
+        return new Link(id, name, spec, source, mode, isPaused, newPromotion, starts);
     }
 
     public Link withPaused(boolean paused) {
-        return new Link(id, name, spec, source, mode, paused, promotion);
+        return new Link(id, name, spec, source, mode, paused, promotion, starts);
+    }
+
+    public Link withStarts(SortedMap<String, Start> newStarts) {
+        return new Link(id, name, spec, source, mode, isPaused, promotion, newStarts);
+    }
+
+    /// Where the copy of a partition of the source begins; 0 if the partition is newer than the start.
+    public long startOffset(String topic, Uuid topicId, int partition) {
+        var start = starts.get(topic);
+        return start != null
+                        && start.topicId().equals(topicId)
+                        && partition < start.offsets().size()
+                ? start.offsets().get(partition)
+                : 0;
     }
 
     /// An id for a view or an ACL that the link creates, by which the link recognizes it later.

@@ -10,7 +10,9 @@ import io.millrace.metadata.image.MetadataRecord.SharedProducerIdsUsed;
 import io.millrace.metadata.image.MirrorPartition.Fork;
 import io.millrace.metadata.image.MirrorPartition.Stop;
 import io.millrace.model.link.MirrorState;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 
 /// Encodes and decodes the metadata records of links, and the values that commands share with them.
 public final class LinkRecordCodec {
@@ -80,6 +82,22 @@ public final class LinkRecordCodec {
         out.number(link.promotion().timeoutMs());
         out.flag(link.promotion().endsLink());
         out.text(link.promotion().rollbackReason());
+        writeStarts(link.starts(), out);
+    }
+
+    /// Must be the last field. It is left out if it is empty, as it is below [ClusterLevel#COMPLETE_CUTOVERS].
+    public static void writeStarts(SortedMap<String, Link.Start> starts, FieldWriter out) {
+        if (starts.isEmpty()) return;
+        out.map(starts, out::text, start -> {
+            out.uuid(start.topicId());
+            out.list(start.offsets(), out::number);
+        });
+    }
+
+    public static SortedMap<String, Link.Start> starts(FieldReader in) {
+        return in.isAtEnd()
+                ? Collections.emptySortedMap()
+                : in.map(in::text, () -> new Link.Start(in.uuid(), in.list(in::longNumber)));
     }
 
     public static Link link(FieldReader in) {
@@ -90,7 +108,8 @@ public final class LinkRecordCodec {
                 new Link.Source(in.text(), in.text()),
                 in.choice(MODES),
                 in.flag(),
-                new Link.Promotion(in.longNumber(), in.longNumber(), in.flag(), in.text()));
+                new Link.Promotion(in.longNumber(), in.longNumber(), in.flag(), in.text()),
+                starts(in));
     }
 
     public static void write(Mirror mirror, FieldWriter out) {

@@ -10,6 +10,7 @@ import static io.millrace.metadata.image.LinkValueCodecs.writeSpec;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.FieldWriter;
 import io.millrace.metadata.image.VersionedMessage;
+import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.PlanItem;
@@ -26,6 +27,7 @@ public final class LinkCodec {
     /// The position is the code: never reorder these enums.
     private static final List<LinkRequest.Repair> REPAIRS = List.of(LinkRequest.Repair.values());
     private static final List<PlanItem.Kind> KINDS = List.of(PlanItem.Kind.values());
+    private static final List<Difference.Kind> DIFFERENCES = List.of(Difference.Kind.values());
 
     private LinkCodec() {}
 
@@ -99,6 +101,12 @@ public final class LinkCodec {
                 out.flag(isDryRun);
                 yield 12;
             }
+            case LinkRequest.Check(var name, var spec, var config) -> {
+                out.text(name);
+                out.optional(spec, given -> writeSpec(out, given));
+                writeConfig(out, config);
+                yield 13;
+            }
         };
         return REQUEST.encode(type, out);
     }
@@ -118,6 +126,7 @@ public final class LinkCodec {
             case 10 -> new LinkRequest.Reverse(in.text(), in.text(), readConfig(in), readPatterns(in), in.flag());
             case 11 -> new LinkRequest.Verify(in.text(), in.text(), in.number(), in.longNumber());
             case 12 -> new LinkRequest.Unfence(readPatterns(in), in.flag());
+            case 13 -> new LinkRequest.Check(in.text(), in.optional(() -> readSpec(in)), readConfig(in));
             default -> throw REQUEST.unknownTypeError(type);
         });
     }
@@ -148,6 +157,10 @@ public final class LinkCodec {
                 out.list(step.differences(), out::text);
                 yield 5;
             }
+            case LinkAnswer.Checked(var differences) -> {
+                out.list(differences, difference -> writeDifference(out, difference));
+                yield 6;
+            }
         };
         return ANSWER.encode(type, out);
     }
@@ -162,8 +175,18 @@ public final class LinkCodec {
             case 5 ->
                 new LinkAnswer.Verified(
                         in.longNumber(), in.longNumber(), in.longNumber(), in.longNumber(), in.list(in::text));
+            case 6 ->
+                new LinkAnswer.Checked(
+                        in.list(() -> new Difference(in.choice(DIFFERENCES), in.text(), in.text(), in.text())));
             default -> throw ANSWER.unknownTypeError(type);
         });
+    }
+
+    private static void writeDifference(FieldWriter out, Difference difference) {
+        out.choice(difference.kind(), DIFFERENCES);
+        out.text(difference.name());
+        out.text(difference.reason());
+        out.text(difference.remedy());
     }
 
     private static void writeItem(FieldWriter out, PlanItem item) {

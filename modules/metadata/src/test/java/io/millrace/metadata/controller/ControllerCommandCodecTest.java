@@ -249,7 +249,7 @@ class ControllerCommandCodecTest {
                     new TopicCommand.CreateTopics(List.of(), new TopicCommand.CreationDefaults(1, 2), 3, false)),
             new TopicCommand.FillTopic(ID, List.of(new MetadataRecord.TopicCreated(ID, "orders"))),
             new LinkCommand.CreateLink(LinkSamples.LINK),
-            new LinkCommand.AlterLink(ID, LinkSamples.SPEC, "s"),
+            new LinkCommand.AlterLink(ID, LinkSamples.SPEC, "s", new TreeMap<>()),
             new LinkCommand.PauseLink(ID),
             new LinkCommand.ReplaceSource(ID, "restored"),
             new LinkCommand.FollowDeadLetters(ID, LinkSamples.ID, DeadLetterSources.AUTOMATIC),

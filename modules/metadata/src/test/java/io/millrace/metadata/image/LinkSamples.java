@@ -25,7 +25,15 @@ public final class LinkSamples {
             5,
             new TreeMap<>(Map.of("k", "v")));
     public static final Link LINK = new Link(
-            ID, "l", SPEC, new Link.Source("c", "s"), Link.Mode.FORWARDING, false, new Link.Promotion(6, 7, true, "r"));
+            ID,
+            "l",
+            SPEC,
+            new Link.Source("c", "s"),
+            Link.Mode.FORWARDING,
+            false,
+            new Link.Promotion(6, 7, true, "r"),
+            new TreeMap<>());
+
     public static final Mirror.Origin ORIGIN = new Mirror.Origin("t", new Uuid(3, 4), List.of("c"), 2);
     public static final MirrorPartition.Fork FORK =
             new MirrorPartition.Fork(9, List.of(new CutTransaction(1, 2)), 10, 11, 12);

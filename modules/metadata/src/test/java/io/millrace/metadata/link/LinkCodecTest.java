@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.model.link.CutTransaction;
+import io.millrace.model.link.Difference;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
@@ -40,6 +41,8 @@ class LinkCodecTest {
                 new LinkRequest.Describe("l"),
                 new LinkRequest.Describe(null),
                 new LinkRequest.Pause("l"),
+                new LinkRequest.Check("l"),
+                new LinkRequest.Check("l", SPEC, CONFIG),
                 new LinkRequest.Resume("l", TOPICS, LinkRequest.Repair.TRUNCATE),
                 new LinkRequest.Delete("l"),
                 new LinkRequest.Forward("l", true),
@@ -68,6 +71,7 @@ class LinkCodecTest {
         var answers = List.of(
                 new LinkAnswer.Failed(Errors.RESOURCE_NOT_FOUND, "no link"),
                 new LinkAnswer.Done(),
+                new LinkAnswer.Checked(List.of(new Difference(Difference.Kind.GROUP, "g", "stale", "delete it"))),
                 new LinkAnswer.Plan("id", List.of(PlanItem.copied(PlanItem.Kind.VIEW, "a", "east.a", "note"))),
                 new LinkAnswer.Statuses(List.of(link)),
                 new LinkAnswer.Verified(1, 2, 3, 4, List.of("offset 5")));

@@ -36,6 +36,11 @@ public record ResourcePattern(ResourceType type, String name, boolean isPrefix) 
         return isPrefix ? other.name.startsWith(name) : !other.isPrefix && name.equals(other.name);
     }
 
+    /// Whether both patterns are for some resource.
+    public boolean overlaps(ResourcePattern other) {
+        return covers(other) || other.covers(this);
+    }
+
     /// As in a sentence, such as `topic orders` or `every topic that begins with orders-`.
     @Override
     public String toString() {

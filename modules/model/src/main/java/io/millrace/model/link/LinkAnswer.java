@@ -30,12 +30,20 @@ public sealed interface LinkAnswer {
         }
     }
 
+    record Checked(List<Difference> differences) implements LinkAnswer {
+
+        public Checked {
+            differences = List.copyOf(differences);
+        }
+    }
+
     /// One step of a comparison. The comparison is complete when `nextOffset` reaches the `endOffset` of its first
     /// step, or of any later step.
     ///
     /// @param endOffset   one past the last copied record
     /// @param records     how many records of this step are in batches that have the same checksum on both sides
-    /// @param skipped     how many records could not be compared, because one side has deleted or compacted them
+    /// @param skipped     how many records could not be compared, because one side has deleted or compacted them,
+    ///                    or the mirror begins after them
     /// @param differences each names its offsets
     record Verified(long nextOffset, long endOffset, long records, long skipped, List<String> differences)
             implements LinkAnswer {

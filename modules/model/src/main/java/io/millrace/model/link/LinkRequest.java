@@ -10,7 +10,13 @@ public sealed interface LinkRequest {
 
     /// Checks the source and creates a link; answered with [LinkAnswer.Plan]. That waits a few seconds for the
     /// mirrors.
-    record Create(String name, LinkSpec spec, SourceConfig config, boolean isDryRun) implements LinkRequest {}
+    record Create(String name, LinkSpec spec, SourceConfig config, boolean isDryRun) implements LinkRequest {
+
+        /// The check that follows this request.
+        public Check check() {
+            return isDryRun ? new Check(name, spec, config) : new Check(name);
+        }
+    }
 
     /// Changes a link; answered with [LinkAnswer.Statuses]. The source cluster and the prefix cannot change.
     ///
@@ -62,6 +68,17 @@ public sealed interface LinkRequest {
     ///
     /// @param offset 0 at first, then [LinkAnswer.Verified#nextOffset]
     record Verify(String name, String topic, int partition, long offset) implements LinkRequest {}
+
+    /// Lists what would differ after the cutover, and changes nothing; answered with [LinkAnswer.Checked].
+    ///
+    /// @param spec   of a link that does not exist yet; null for an existing link
+    /// @param config used only with a `spec`
+    record Check(String name, @Nullable LinkSpec spec, SourceConfig config) implements LinkRequest {
+
+        public Check(String name) {
+            this(name, null, SourceConfig.NONE);
+        }
+    }
 
     /// Sent to a source: topics take writes again, although another cluster has promoted them or has begun to.
     /// Answered with [LinkAnswer.Plan], which lists the topics.

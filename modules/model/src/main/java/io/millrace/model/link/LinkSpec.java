@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// @param topics         the topics of the source that get a mirror
 /// @param prefix         put before the name of each mirror; may be empty
 /// @param groups         the consumer and share groups whose offsets are copied
-/// @param startMs        a new mirror begins with the first record of this time, unless the topic is compacted; or
+/// @param startMs        the partitions that exist when it is given begin at this time, unless they are compacted; or
 ///                       [#FROM_BEGINNING]
 /// @param bytesPerSecond the limit for the whole link; or [#UNLIMITED]
 /// @param bridge         the options of a bridge to RabbitMQ; empty for a link between clusters

@@ -28,6 +28,18 @@ public record NamePatterns(List<String> included, List<String> excluded) {
         return excluded.stream().anyMatch(pattern -> matches(pattern, name));
     }
 
+    /// Whether a name that begins with `prefix` may match.
+    public boolean mayMatchAfter(String prefix) {
+        return included.stream().anyMatch(pattern -> mayMatchAfter(pattern, prefix))
+                && excluded.stream().noneMatch(pattern -> pattern.endsWith("*") && matches(pattern, prefix));
+    }
+
+    private static boolean mayMatchAfter(String pattern, String prefix) {
+        int star = pattern.indexOf('*');
+        int length = Math.min(prefix.length(), star < 0 ? pattern.length() : star + 1);
+        return matches(pattern.substring(0, length), prefix);
+    }
+
     /// Goes back only to the last `*`, so no pattern takes exponential time.
     private static boolean matches(String pattern, String name) {
         int inPattern = 0;

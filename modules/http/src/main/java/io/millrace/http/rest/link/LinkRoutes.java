@@ -36,6 +36,7 @@ public final class LinkRoutes {
         add(routes, "POST", "links/{link}/promote", LinkRoutes::promote);
         add(routes, "POST", "links/{link}/failover", LinkRoutes::failover);
         add(routes, "POST", "links/{link}/reverse", LinkRoutes::reverse);
+        add(routes, "POST", "links/{link}/check", LinkRoutes::check);
         add(routes, "POST", "links/{link}/verify", LinkRoutes::verify);
     }
 
@@ -83,7 +84,10 @@ public final class LinkRoutes {
                 "prefix",
                 "dry_run");
         if (body.name.isEmpty()) throw Problem.invalid("name is missing", "");
-        return plan(201, request, checked(() -> body.draft.create(body.name, body.isDryRun)), body.isDryRun);
+        var creation = checked(() -> body.draft.create(body.name, body.isDryRun));
+        var plan = DOCUMENTS.plan(links(request).plan(creation), body.isDryRun);
+        return RestResponse.ofTree(
+                body.isDryRun ? 200 : 201, DOCUMENTS.with(plan, links(request).checkIfPossible(creation.check())));
     }
 
     private static RestResponse describe(RestRequest request) throws IOException, InterruptedException {
@@ -129,8 +133,10 @@ public final class LinkRoutes {
 
     private static RestResponse promote(RestRequest request) throws Problem, IOException, InterruptedException {
         var body = LinkBody.of(request, "topics", "timeout_ms");
-        return status(
-                202, request, new LinkRequest.Promote(name(request), body.draft.selectedTopics(), body.timeoutMs));
+        var differences = links(request).checkIfPossible(new LinkRequest.Check(name(request)));
+        var begun = links(request)
+                .statusAfter(new LinkRequest.Promote(name(request), body.draft.selectedTopics(), body.timeoutMs));
+        return RestResponse.ofTree(202, DOCUMENTS.with(DOCUMENTS.status(begun), differences));
     }
 
     private static RestResponse failover(RestRequest request) throws Problem, IOException, InterruptedException {
@@ -147,6 +153,11 @@ public final class LinkRoutes {
         var body = LinkBody.of(request, "topics", "dry_run");
         if (body.draft.topics == null) throw Problem.invalid("topics is missing", "[\"*\"] selects all");
         return plan(200, request, new LinkRequest.Unfence(body.draft.selectedTopics(), body.isDryRun), body.isDryRun);
+    }
+
+    private static RestResponse check(RestRequest request) throws Problem, IOException, InterruptedException {
+        LinkBody.of(request);
+        return RestResponse.ofTree(200, DOCUMENTS.check(links(request).check(name(request))));
     }
 
     /// One step.
@@ -178,7 +189,7 @@ public final class LinkRoutes {
                 isDryRun ? 200 : status, DOCUMENTS.plan(links(request).plan(wanted), isDryRun));
     }
 
-    private static LinkRequest checked(Supplier<LinkRequest> request) throws Problem {
+    private static <R extends LinkRequest> R checked(Supplier<R> request) throws Problem {
         try {
             return request.get();
         } catch (IllegalArgumentException e) {

@@ -1,0 +1,98 @@
+package io.millrace.link.check;
+
+import io.millrace.config.AccessSettings;
+import io.millrace.config.ConfigValues;
+import io.millrace.link.cluster.LocalCluster;
+import io.millrace.link.cluster.Replies;
+import io.millrace.link.cluster.SourceCluster;
+import io.millrace.link.connection.Reply;
+import io.millrace.link.connection.SourceText;
+import io.millrace.link.sync.AclSync;
+import io.millrace.link.sync.SourceSnapshot;
+import io.millrace.link.sync.TopicPlan;
+import io.millrace.metadata.image.Link;
+import io.millrace.model.Promise;
+import io.millrace.model.access.Acl;
+import io.millrace.model.access.ResourceType;
+import io.millrace.model.link.Difference;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds the users who could do more or less here than at the source.
+record AccessCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPlan plan, SourceSnapshot snapshot) {
+
+    Promise<Reply<List<Difference>>> run() {
+        return Replies.then(AclSync.list(source), theirs -> {
+            if (theirs.isEmpty()) return Replies.answered(List.of());
+            return Replies.map(BrokerSettings.ofThisNode(cluster), settings -> {
+                var copied = AclSync.translate(theirs, link.spec(), plan, snapshot, cluster.image());
+                return Stream.of(
+                                enforcement(ConfigValues.of(settings)),
+                                missingAcls(theirs, copied),
+                                missingUsers(copied))
+                        .flatMap(List::stream)
+                        .toList();
+            });
+        });
+    }
+
+    private static List<Difference> enforcement(ConfigValues settings) {
+        var rules = AccessSettings.rules(settings);
+        if (rules == null)
+            return List.of(ofAcls(
+                    "the source has ACLs, but this cluster enforces none",
+                    "restart the nodes with authorizer.class.name"));
+        return rules.allowsResourcesWithoutAcl()
+                ? List.of(ofAcls(
+                        "everybody may use what has no ACL here, also where the source's ACLs are not copied",
+                        "restart the nodes without allow.everyone.if.no.acl.found, or add these ACLs"))
+                : List.of();
+    }
+
+    private List<Difference> missingAcls(List<Acl> theirs, List<Acl> copied) {
+        var present =
+                new HashSet<>(cluster.image().accessControl().acls().byId().values());
+        var found = new ArrayList<Difference>();
+        if (!link.spec().copiesAcls() && !present.containsAll(copied))
+            found.add(ofAcls(
+                    "the source has ACLs that this cluster lacks",
+                    "`millrace link alter %s --acls` copies them".formatted(link.name())));
+        var users = copied.stream().map(Acl::principal).collect(Collectors.toSet());
+        var onCluster = theirs.stream()
+                .filter(acl -> acl.resources().type() == ResourceType.CLUSTER && users.contains(acl.principal()));
+        var secondHand = snapshot.report().rights().copiedAcls().stream()
+                .filter(acl -> !acl.isAllowing() && link.spec().prefix().isEmpty());
+        Stream.concat(onCluster, secondHand)
+                .filter(acl -> !present.contains(acl))
+                .forEach(acl -> found.add(ofAcls(
+                        "this ACL is not copied: " + SourceText.excerpt(acl.toString()),
+                        "add it with `millrace acl %s`, if it is needed here"
+                                .formatted(acl.isAllowing() ? "allow" : "deny"))));
+        return found;
+    }
+
+    private List<Difference> missingUsers(List<Acl> copied) {
+        var known = new HashSet<>(List.of(Acl.ANYONE, "User:ANONYMOUS"));
+        cluster.image().accessControl().scramCredentials().keySet().forEach(user -> known.add(user.principal()));
+        return copied.stream()
+                .filter(Acl::isAllowing)
+                .map(Acl::principal)
+                .filter(known::add)
+                .sorted()
+                .map(SourceText::excerpt)
+                .map(principal -> new Difference(
+                        Difference.Kind.USER,
+                        principal,
+                        "ACLs name %s, who does not exist here".formatted(principal),
+                        "`millrace user create %s`, unless that user logs in with a certificate, a token or Kerberos"
+                                .formatted(principal.replaceFirst("^User:", ""))))
+                .toList();
+    }
+
+    private static Difference ofAcls(String reason, String remedy) {
+        return new Difference(Difference.Kind.ACLS, "", reason, remedy);
+    }
+}

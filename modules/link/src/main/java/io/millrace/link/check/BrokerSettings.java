@@ -1,0 +1,101 @@
+package io.millrace.link.check;
+
+import io.millrace.config.ConfigSource;
+import io.millrace.link.cluster.Brokers;
+import io.millrace.link.cluster.LocalCluster;
+import io.millrace.link.cluster.Replies;
+import io.millrace.link.cluster.SourceCluster;
+import io.millrace.link.connection.Call;
+import io.millrace.link.connection.Reply;
+import io.millrace.link.connection.SourceText;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.model.Promise;
+import io.millrace.model.link.Difference;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Compares the settings of brokers that clients depend on. A link copies none of them.
+final class BrokerSettings {
+
+    /// The defaults of topics count for the topics that are created after the cutover.
+    private static final List<String> COMPARED = List.of(
+            "auto.create.topics.enable",
+            "num.partitions",
+            "offsets.retention.minutes",
+            "transaction.max.timeout.ms",
+            "group.min.session.timeout.ms",
+            "group.max.session.timeout.ms",
+            "log.cleanup.policy",
+            "log.retention.ms",
+            "log.retention.minutes",
+            "log.retention.hours",
+            "log.retention.bytes",
+            "log.message.timestamp.type",
+            "message.max.bytes",
+            "allow.everyone.if.no.acl.found");
+
+    private BrokerSettings() {}
+
+    /// Only what the operators of the source have set counts.
+    static Promise<Reply<List<Difference>>> compare(LocalCluster cluster, SourceCluster source) {
+        return Replies.then(
+                ofThisNode(cluster),
+                own -> Replies.map(
+                        describe(source, source.nodes().getFirst()),
+                        theirs -> theirs.stream()
+                                .filter(entry -> COMPARED.contains(entry.name())
+                                        && entry.configSource() != ConfigSource.DEFAULT.id()
+                                        && !entry.value().equals(own.get(entry.name())))
+                                .map(entry -> new Difference(
+                                        Difference.Kind.SETTING,
+                                        entry.name(),
+                                        "the brokers of the source have %s=%s, and this cluster has %s"
+                                                .formatted(
+                                                        entry.name(),
+                                                        SourceText.excerpt(entry.value()),
+                                                        own.getOrDefault(entry.name(), "no such value")),
+                                        "set it here too, if clients or new topics depend on it"))
+                                .toList()));
+    }
+
+    static Promise<Reply<Map<String, String>>> ofThisNode(LocalCluster cluster) {
+        return Replies.map(
+                describe(cluster, cluster.nodeId()),
+                entries -> entries.stream()
+                        .collect(Collectors.toMap(
+                                DescribeConfigsResourceResult::name, DescribeConfigsResourceResult::value)));
+    }
+
+    /// The settings that have a value.
+    private static Promise<Reply<List<DescribeConfigsResourceResult>>> describe(Brokers brokers, int node) {
+        var request = new DescribeConfigsRequestData()
+                .setResources(List.of(new DescribeConfigsResource()
+                        .setResourceType((byte) ConfigResource.Kind.BROKER.code())
+                        .setResourceName(Integer.toString(node))
+                        .setConfigurationKeys(null)));
+        return Replies.then(
+                brokers.send(
+                        node,
+                        new Call<>(ApiKeys.DESCRIBE_CONFIGS, 1, 4, _ -> request, DescribeConfigsResponseData.class)),
+                response -> {
+                    var result = response.results().getFirst();
+                    return switch (Errors.forCode(result.errorCode())) {
+                        case NONE ->
+                            Replies.answered(result.configs().stream()
+                                    .filter(entry -> entry.value() != null)
+                                    .toList());
+                        case CLUSTER_AUTHORIZATION_FAILED ->
+                            Replies.failed("the link's user needs DescribeConfigs on the cluster at the source");
+                        default ->
+                            Replies.failed("broker %d answers %s".formatted(node, Errors.forCode(result.errorCode())));
+                    };
+                });
+    }
+}

@@ -1,0 +1,114 @@
+package io.millrace.link.check;
+
+import io.millrace.link.cluster.GroupOffset;
+import io.millrace.link.cluster.GroupRequests;
+import io.millrace.link.cluster.GroupRequests.ListedGroup;
+import io.millrace.link.cluster.LocalCluster;
+import io.millrace.link.cluster.Replies;
+import io.millrace.link.cluster.SourceCluster;
+import io.millrace.link.connection.Call;
+import io.millrace.link.connection.Reply;
+import io.millrace.link.connection.SourceText;
+import io.millrace.metadata.image.Link;
+import io.millrace.model.Promise;
+import io.millrace.model.link.Difference;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Finds the groups that would not go on here from their offsets at the source.
+///
+/// @param topics the names at the source of the copied topics and views
+record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<String> topics) {
+
+    Promise<List<Difference>> run() {
+        return LinkCheck.all(List.of(
+                LinkCheck.orUnknown("the permissions for groups", hiddenGroups()),
+                LinkCheck.orUnknown("the offsets of groups", ownOffsets())));
+    }
+
+    /// Every broker checks the permission before it says that it is not the coordinator.
+    private Promise<Reply<List<Difference>>> hiddenGroups() {
+        var probes = LinkCheck.probes(link.spec().groups());
+        var request = new DescribeGroupsRequestData().setGroups(List.copyOf(probes.keySet()));
+        return Replies.map(
+                source.sendToAny(
+                        new Call<>(ApiKeys.DESCRIBE_GROUPS, 0, 5, _ -> request, DescribeGroupsResponseData.class)),
+                response -> response.groups().stream()
+                        .filter(group -> group.errorCode() == Errors.GROUP_AUTHORIZATION_FAILED.code())
+                        .map(group -> new Difference(
+                                Difference.Kind.GROUP,
+                                "",
+                                "the link's user may not describe every group that '%s' selects, so hidden groups get no offsets"
+                                        .formatted(probes.get(group.groupId())),
+                                "allow Describe on these groups at the source, or name the groups with --groups"))
+                        .toList());
+    }
+
+    /// With a prefix, groups of the same name normally run in both clusters.
+    private Promise<Reply<List<Difference>>> ownOffsets() {
+        if (!link.spec().prefix().isEmpty() || link.spec().groups().included().isEmpty())
+            return Replies.answered(List.of());
+        return Replies.then(
+                GroupRequests.list(cluster),
+                own -> Replies.then(GroupRequests.list(source), theirs -> {
+                    var byName = new HashMap<String, ListedGroup>();
+                    own.forEach(group -> byName.put(group.name(), group));
+                    return Replies.flatEach(theirs, there -> {
+                        var here = byName.get(there.name());
+                        return here == null || !link.spec().groups().matches(there.name())
+                                ? Replies.answered(List.of())
+                                : compare(here, there);
+                    });
+                }));
+    }
+
+    /// The local offsets are read first, so a copied start offset of a share group is never ahead.
+    private Promise<Reply<List<Difference>>> compare(ListedGroup here, ListedGroup there) {
+        if (here.isShareGroup() != there.isShareGroup())
+            return Replies.answered(List.of(difference(here, "is a share group in only one of the clusters")));
+        return Replies.then(
+                GroupRequests.offsets(cluster, here, topics::contains, false),
+                own -> Replies.map(GroupRequests.offsets(source, there, topics::contains, false), theirs -> {
+                    var atSource =
+                            theirs.stream().collect(Collectors.toMap(GroupOffset::partition, GroupOffset::offset));
+                    return own.stream()
+                            .filter(offset -> !offset.isCopy())
+                            .flatMap(offset ->
+                                    compare(here, offset, atSource.getOrDefault(offset.partition(), offset.offset()))
+                                            .stream())
+                            .limit(1)
+                            .toList();
+                }));
+    }
+
+    /// From the time of forwarding on, a group that is ahead here has moved.
+    private Optional<Difference> compare(ListedGroup group, GroupOffset own, long theirs) {
+        boolean rereads = own.offset() < theirs && !group.isShareGroup();
+        boolean skips = own.offset() > theirs && link.mode() == Link.Mode.COPYING;
+        if (!rereads && !skips) return Optional.empty();
+        return Optional.of(difference(
+                group,
+                "has offsets of its own here, which are kept: %d in %s, where the source has %d. It would %s"
+                        .formatted(
+                                own.offset(),
+                                own.partition(),
+                                theirs,
+                                rereads ? "read records again" : "skip records, unless it has moved")));
+    }
+
+    private static Difference difference(ListedGroup group, String reason) {
+        var name = SourceText.excerpt(group.name());
+        return new Difference(
+                Difference.Kind.GROUP,
+                name,
+                "group %s %s".formatted(name, reason),
+                "if it was only tried out here, type `millrace group delete %s`".formatted(name));
+    }
+}

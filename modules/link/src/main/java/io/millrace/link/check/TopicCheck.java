@@ -1,0 +1,127 @@
+package io.millrace.link.check;
+
+import io.millrace.link.cluster.LocalCluster;
+import io.millrace.link.cluster.PartitionAddress;
+import io.millrace.link.cluster.PartitionRequests;
+import io.millrace.link.cluster.Replies;
+import io.millrace.link.cluster.SourceCluster;
+import io.millrace.link.connection.Reply;
+import io.millrace.link.sync.SourceSnapshot;
+import io.millrace.link.sync.TopicPlan;
+import io.millrace.metadata.controller.MirrorSettings;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.Link;
+import io.millrace.metadata.image.MirroredTopic;
+import io.millrace.model.Promise;
+import io.millrace.model.link.Difference;
+import io.millrace.model.link.LinkSpec;
+import io.millrace.model.link.MirrorState;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.TreeMap;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Finds the topics, records and settings of topics that a link leaves behind.
+record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPlan plan, SourceSnapshot snapshot) {
+
+    Promise<List<Difference>> run() {
+        return LinkCheck.all(List.of(
+                Promise.completed(ofPlan()),
+                LinkCheck.orUnknown("the permissions for topics", hiddenTopics()),
+                LinkCheck.orUnknown("the starts of the mirrors", skippedRecords())));
+    }
+
+    private List<Difference> ofPlan() {
+        var found = new ArrayList<Difference>();
+        var image = cluster.image();
+        plan.troubles().forEach(trouble -> found.add(LinkCheck.of(Difference.Kind.TOPIC, trouble)));
+        if (plan.names().isEmpty())
+            found.add(new Difference(
+                    Difference.Kind.TOPIC,
+                    "",
+                    "the link copies no topic",
+                    "`millrace link create` with --dry-run says why"));
+        if (link.spec().startMs() >= 0 && !image.level().includes(ClusterLevel.COMPLETE_CUTOVERS))
+            found.add(new Difference(
+                    Difference.Kind.TOPIC,
+                    "",
+                    "in new topics and partitions, first records with timestamps before the start are left out",
+                    "`millrace cluster upgrade`"));
+        for (var topic : plan.topics()) {
+            int mirrored = topic.mirror() == null
+                    ? 0
+                    : topic.mirror().topic().partitions().size();
+            if (mirrored < topic.partitions()
+                    && !topic.origin().isDelayLog()
+                    && image.links().find(link.id()).isPresent())
+                found.add(new Difference(
+                        Difference.Kind.TOPIC,
+                        topic.name(),
+                        "%s has %d of its %d partitions here".formatted(topic.name(), mirrored, topic.partitions()),
+                        link.mode() == Link.Mode.ENDED
+                                ? "move its producers, and copy it with another link"
+                                : "wait until the link has created them"));
+            topic.settings().dropped().forEach((setting, reason) -> {
+                if (MirrorSettings.isFollowed(setting))
+                    found.add(new Difference(
+                            Difference.Kind.SETTING,
+                            topic.name(),
+                            "%s of %s is not copied: %s".formatted(setting, topic.name(), reason),
+                            "make sure that no client depends on it"));
+            });
+        }
+        return found;
+    }
+
+    private Promise<Reply<List<Difference>>> hiddenTopics() {
+        var probes = LinkCheck.probes(link.spec().topics());
+        return Replies.map(
+                source.metadata(probes.keySet()),
+                metadata -> metadata.topics().values().stream()
+                        .filter(topic -> topic.code() == Errors.TOPIC_AUTHORIZATION_FAILED)
+                        .map(
+                                topic -> new Difference(
+                                        Difference.Kind.TOPIC,
+                                        "",
+                                        "the link's user may not describe every topic that '%s' selects, so hidden topics are not copied"
+                                                .formatted(probes.get(topic.name())),
+                                        "allow Read and DescribeConfigs on these topics at the source, or name the topics with --topics"))
+                        .toList());
+    }
+
+    /// The mirrors are asked first, so that records which the source deletes meanwhile do not count.
+    private Promise<Reply<List<Difference>>> skippedRecords() {
+        if (link.spec().startMs() == LinkSpec.FROM_BEGINNING) return Replies.answered(List.of());
+        var pairs = new LinkedHashMap<PartitionAddress, PartitionAddress>();
+        for (var mirror : MirroredTopic.of(cluster.image(), link.id(), MirrorState::isCopying))
+            for (var id : mirror.partitions())
+                if (!cluster.image().links().partition(id).acceptsGap())
+                    snapshot.metadata()
+                            .find(mirror.origin(), id.index())
+                            .ifPresent(there -> pairs.put(PartitionAddress.of(mirror.topic(), id.index()), there));
+        return Replies.then(
+                PartitionRequests.offsets(cluster, List.copyOf(pairs.keySet()), PartitionRequests.EARLIEST),
+                own -> Replies.map(
+                        PartitionRequests.offsets(source, List.copyOf(pairs.values()), PartitionRequests.EARLIEST),
+                        theirs -> {
+                            var skipped = new TreeMap<String, Long>();
+                            pairs.forEach((here, there) -> {
+                                long count = own.getOrDefault(here.name(), 0L) - theirs.getOrDefault(there.name(), 0L);
+                                if (count > 0) skipped.merge(here.topic(), count, Long::sum);
+                            });
+                            return skipped.entrySet().stream()
+                                    .map(topic -> skipped(topic.getKey(), topic.getValue()))
+                                    .toList();
+                        }));
+    }
+
+    private Difference skipped(String topic, long offsets) {
+        return new Difference(
+                Difference.Kind.TOPIC,
+                topic,
+                "%s lacks the first %d offsets of its source".formatted(topic, offsets),
+                "to copy them, type `millrace link alter %s --start earliest`, and then `millrace topic delete %s`"
+                        .formatted(link.name(), topic));
+    }
+}

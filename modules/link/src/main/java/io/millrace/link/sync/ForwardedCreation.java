@@ -1,0 +1,165 @@
+package io.millrace.link.sync;
+
+import io.millrace.config.ViewSettings;
+import io.millrace.link.cluster.LocalCluster;
+import io.millrace.link.cluster.Replies;
+import io.millrace.link.cluster.Sources;
+import io.millrace.link.connection.Call;
+import io.millrace.link.connection.Reply;
+import io.millrace.link.connection.SourceText;
+import io.millrace.metadata.controller.ControllerResponse.CreatedTopic;
+import io.millrace.metadata.controller.TopicCommand.NewTopic;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ConfigResource;
+import io.millrace.metadata.image.Link;
+import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.model.Promise;
+import io.millrace.request.ConcurrencyLimiter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Creates the topics of clients at the source while a link forwards, if the link selects them. They then come back as
+/// mirrors. A local topic would take other records than its namesake at the source.
+public final class ForwardedCreation {
+
+    private static final int SOURCE_TIMEOUT_MS = 5_000;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int MAX_POLLS = 200;
+
+    /// Clients ask for a missing topic again and again. The source hears of it once in this time.
+    private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /// Each needs a connection; further topics wait.
+    private static final int MAX_RUNNING = 4;
+
+    /// Further topics are requested when their clients ask again.
+    private static final int MAX_REQUESTED = 64;
+
+    private final LocalCluster cluster;
+    private final Sources sources;
+    private final ConcurrencyLimiter limiter = new ConcurrencyLimiter(MAX_RUNNING);
+
+    /// What the source has said about the topics that clients have just asked for.
+    private final Map<String, Errors> requested = new HashMap<>();
+
+    public ForwardedCreation(LocalCluster cluster, Sources sources) {
+        this.cluster = cluster;
+        this.sources = sources;
+    }
+
+    /// The link whose source creates a topic; empty if this cluster does. Any thread.
+    public static Optional<Link> linkOf(ClusterImage image, NewTopic topic) {
+        var name = topic.name();
+        if (TopicNameRules.isInternal(name)
+                || TopicNameRules.validate(name).isPresent()
+                || name.equals(TopicNameRules.SCHEMAS)
+                || topic.setting(ViewSettings.SOURCE.name()) != null
+                || image.readableTopic(name).isPresent()) return Optional.empty();
+        return image.links().all().stream()
+                .filter(link -> link.mode() == Link.Mode.FORWARDING
+                        && name.startsWith(link.spec().prefix())
+                        && link.spec().topics().matches(sourceName(link, topic)))
+                .findFirst();
+    }
+
+    private static String sourceName(Link link, NewTopic topic) {
+        return topic.name().substring(link.spec().prefix().length());
+    }
+
+    /// Asks the source for a topic as a client would, so the source decides whether it creates topics on demand.
+    /// Does not wait: the client asks again.
+    public CreatedTopic request(Link link, NewTopic topic) {
+        var name = topic.name();
+        if (requested.size() < MAX_REQUESTED && requested.putIfAbsent(name, Errors.LEADER_NOT_AVAILABLE) == null) {
+            var request = new MetadataRequestData()
+                    .setTopics(
+                            List.of(new MetadataRequestData.MetadataRequestTopic().setName(sourceName(link, topic))));
+            send(link, new Call<>(ApiKeys.METADATA, 7, 12, _ -> request, MetadataResponseData.class))
+                    .thenAccept(reply -> {
+                        if (reply instanceof Reply.Answered<MetadataResponseData>(var response)
+                                && response.topics().stream()
+                                        .anyMatch(
+                                                found -> found.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()))
+                            requested.put(name, Errors.TOPIC_AUTHORIZATION_FAILED);
+                        cluster.loop().schedule(REPEAT_NS, () -> requested.remove(name));
+                    });
+        }
+        return new CreatedTopic(name, requested.getOrDefault(name, Errors.LEADER_NOT_AVAILABLE), null, null, Map.of());
+    }
+
+    /// Completes when the mirror exists. The source places the replicas.
+    public Promise<CreatedTopic> create(Link link, NewTopic topic) {
+        var call = new Call<>(ApiKeys.CREATE_TOPICS, 2, 7, _ -> requestOf(link, topic), CreateTopicsResponseData.class);
+        return Replies.map(
+                        send(link, call),
+                        response -> response.topics().iterator().next())
+                .flatMap(reply -> {
+                    if (!(reply instanceof Reply.Answered<CreateTopicsResponseData.CreatableTopicResult>(var result)))
+                        return refused(link, topic, Errors.REQUEST_TIMED_OUT, Replies.failureOf(reply));
+                    var code = Errors.forCode(result.errorCode());
+                    return code == Errors.NONE
+                            ? awaitMirror(link, topic, MAX_POLLS)
+                            : refused(
+                                    link,
+                                    topic,
+                                    code,
+                                    SourceText.excerpt(Objects.requireNonNullElse(result.errorMessage(), code.name())));
+                });
+    }
+
+    private static CreateTopicsRequestData requestOf(Link link, NewTopic topic) {
+        int partitions = topic.assignments().isEmpty()
+                ? topic.partitions()
+                : topic.assignments().size();
+        var wanted = new CreateTopicsRequestData.CreatableTopic()
+                .setName(sourceName(link, topic))
+                .setNumPartitions(partitions)
+                .setReplicationFactor((short) topic.replicationFactor());
+        for (var setting : topic.configs())
+            wanted.configs()
+                    .add(new CreateTopicsRequestData.CreatableTopicConfig()
+                            .setName(setting.name())
+                            .setValue(setting.value()));
+        var request = new CreateTopicsRequestData().setTimeoutMs(SOURCE_TIMEOUT_MS);
+        request.topics().add(wanted);
+        return request;
+    }
+
+    private <R extends ApiMessage> Promise<Reply<R>> send(Link link, Call<R> call) {
+        if (link.isPaused()) return Replies.failed("the link is paused");
+        return limiter.submit(
+                () -> Sources.use(sources.open(link, cluster.loop()), source -> source.sendToController(call)),
+                () -> Reply.failed("the node is stopping"));
+    }
+
+    private Promise<CreatedTopic> awaitMirror(Link link, NewTopic topic, int pollsLeft) {
+        var image = cluster.image();
+        var mirror = image.topic(topic.name());
+        if (mirror.isPresent())
+            return Promise.completed(new CreatedTopic(
+                    topic.name(), Errors.NONE, null, mirror.get(), image.config(ConfigResource.topic(topic.name()))));
+        if (pollsLeft == 0)
+            return refused(link, topic, Errors.REQUEST_TIMED_OUT, "it exists there, but has no mirror yet");
+        var later = new Promise<CreatedTopic>();
+        cluster.loop()
+                .schedule(POLL_NS, () -> awaitMirror(link, topic, pollsLeft - 1).thenAccept(later::complete));
+        return later;
+    }
+
+    private static Promise<CreatedTopic> refused(Link link, NewTopic topic, Errors code, String reason) {
+        var message = "While link %s forwards, %s is created at its source, unless the link excludes it: %s"
+                .formatted(link.name(), topic.name(), reason);
+        return Promise.completed(new CreatedTopic(topic.name(), code, message, null, Map.of()));
+    }
+}

@@ -1,0 +1,5 @@
+/// Tests of what a link copies besides records.
+@NullMarked
+package io.millrace.link.sync;
+
+import org.jspecify.annotations.NullMarked;

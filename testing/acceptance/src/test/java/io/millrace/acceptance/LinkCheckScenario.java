@@ -1,0 +1,48 @@
+package io.millrace.acceptance;
+
+import static io.millrace.acceptance.LinkOperator.assertShows;
+
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A link from Apache Kafka whose user has half the permissions.
+@MillraceOnly("Kafka has no links")
+@Tag("nightly")
+class LinkCheckScenario {
+
+    @Test
+    void whatTheUserOfTheLinkCannotSeeAndTheUsersOfAclsAreReported() {
+        var settings = Map.of(
+                "authorizer.class.name",
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "allow.everyone.if.no.acl.found",
+                "true",
+                "offsets.retention.minutes",
+                "99999");
+        try (var kafka = BrokerProcess.start(
+                        new ApacheKafka(Programs.jars("kafka-broker")), settings, BrokerSetup.Detour.NONE);
+                var millrace = BrokerProcess.start(Map.of())) {
+            var source = new LinkOperator(kafka.bootstrap());
+            var operator = new LinkOperator(millrace.bootstrap());
+            source.run("topic create orders");
+            source.run("acl allow billing read group '*'");
+            source.run("acl allow billing read topic 'pii.*'");
+            source.awaitOutput("acl list", "pii.");
+            String[] expected = {
+                "hidden groups get no offsets",
+                "every topic that 'pii.*' selects",
+                "User:billing, who does not exist here",
+                "enforces none",
+                "offsets.retention.minutes=99999"
+            };
+            var create = "link create old --topics orders pii.* --acls --from " + kafka.bootstrap();
+
+            assertShows(operator.type(create + " --dry-run").exits(0).err(), expected);
+            assertShows(operator.run(create + " --json"), expected);
+            assertShows(operator.type("link check old").exits(1).out(), expected);
+            assertShows(operator.run("link verify old"), "not compared: the link's user may not describe every topic");
+            assertShows(operator.type("link promote old --yes").exits(0).err(), expected);
+        }
+    }
+}
