@@ -57,7 +57,7 @@ public final class RestorableInput {
         var tiers = partition.tiers();
         boolean isPostponed =
                 tiers.settings().copyLagMs() > 0 || tiers.settings().copyLagBytes() > 0;
-        return mayBeNeeded() && !isPostponed
+        return mayBeNeeded() && tiers.isCopying() && !isPostponed
                 ? Math.max(tiers.remote().endOffset(), partition.logStartOffset())
                 : Long.MAX_VALUE;
     }
@@ -79,7 +79,7 @@ public final class RestorableInput {
 
     private boolean mayBeNeeded() {
         var image = replication.image();
-        return partition.tiers().isCopying()
+        return partition.tiers().isEnabled()
                 && image.level().includes(ClusterLevel.CONSISTENT_BACKUPS)
                 && image.topic(TopicNameRules.TRANSACTION_STATE).isPresent();
     }

@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class AclTranslationTest {
@@ -42,7 +43,7 @@ class AclTranslationTest {
             var theirs = Stream.generate(this::acl).limit(random.nextInt(8)).toList();
             var copies = copies(spec);
             var own = new AclTranslation(spec, copies, copies.values()).translate(theirs, Set.of());
-            Supplier<String> input = () -> "%s, %s: %s became %s".formatted(spec, copies, theirs, own);
+            Supplier<@Nullable String> input = () -> "%s, %s: %s became %s".formatted(spec, copies, theirs, own);
             for (var type : TYPES)
                 for (var there : NAMES) {
                     boolean isTopic = type == ResourceType.TOPIC;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// Tells the operator what a restore brings back, and up to where.
 ///
@@ -30,7 +31,8 @@ record RestoreReport(String location, BackupSource.Found found, RestorePlan plan
         lines.add("  " + counts(backup));
         var empty = new ArrayList<String>();
         for (var topic : topics()) {
-            if (found.backup().image().remoteLogs().ofTopic(topic.id()).values().stream()
+            if (Stream.of(found.backup(), backup)
+                    .flatMap(each -> each.image().remoteLogs().ofTopic(topic.id()).values().stream())
                     .anyMatch(RemoteLog::hasRecords)) addPartitions(topic, lines);
             else empty.add(topic.name());
         }
@@ -80,6 +82,11 @@ record RestoreReport(String location, BackupSource.Found found, RestorePlan plan
             var records = log.hasRecords()
                     ? "offsets %d to %d%s".formatted(log.startOffset(), log.endOffset() - 1, completeness(partition))
                     : "no records, continues at offset " + log.endOffset() + completeness(partition);
+            long deletedEnd = Math.min(
+                    log.endOffset(),
+                    found.backup().image().remoteLogs().of(partition).startOffset());
+            if (log.startOffset() < deletedEnd)
+                records += ", with the deleted offsets before %d, which a group reads again".formatted(deletedEnd);
             var warnings = Objects.requireNonNull(plan.logs().get(partition)).warnings();
             lines.add("  %s-%d: %s%s"
                     .formatted(

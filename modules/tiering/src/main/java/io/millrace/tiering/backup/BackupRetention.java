@@ -9,6 +9,7 @@ import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.TieringConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -18,7 +19,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which backups of this cluster stay: the newest five, evenly spaced points within
-/// [TieringConfig#history], and the last backup before each deletion of a topic. Belongs to one event loop.
+/// [TieringConfig#history], the first backup of each partition within it, and the last backup before each deletion
+/// of a topic. Belongs to one event loop.
 final class BackupRetention {
 
     static final int GENERATIONS = 5;
@@ -32,10 +34,10 @@ final class BackupRetention {
     private final Holds holds;
     private final TieringConfig config;
 
-    /// The last backup that this node has written, with its topics.
+    /// The last backup that this node has written, with the partition counts of its topics.
     private @Nullable BackupKey lastKey;
 
-    private List<Uuid> lastTopics = List.of();
+    private Map<Uuid, Integer> lastTopics = Map.of();
     private boolean isLastPinned;
 
     /// See [StoredBackups#pins].
@@ -67,9 +69,13 @@ final class BackupRetention {
         heldSinceMs = holds.allowsDeletion() ? Long.MAX_VALUE : Math.min(heldSinceMs, written.clockMs());
         return updatePins(older, image)
                 .map(result -> result.map(_ -> {
+                    var topics = image.topics().stream()
+                            .collect(Collectors.toMap(
+                                    Topic::id, topic -> topic.partitions().size()));
+                    isLastPinned =
+                            !config.history().isZero() && !lastTopics.entrySet().containsAll(topics.entrySet());
                     lastKey = written;
-                    isLastPinned = false;
-                    lastTopics = image.topics().stream().map(Topic::id).toList();
+                    lastTopics = topics;
                     return IntStream.range(0, older.size() - GENERATIONS + 1)
                             .filter(index -> !isKept(older, index, written.clockMs()))
                             .mapToObj(older::get)
@@ -82,7 +88,8 @@ final class BackupRetention {
         if (older.isEmpty()
                 || (!isLastPinned
                         && older.getLast().equals(lastKey)
-                        && lastTopics.stream().allMatch(id -> image.topic(id).isPresent()))) return Steps.done();
+                        && lastTopics.keySet().stream()
+                                .allMatch(id -> image.topic(id).isPresent()))) return Steps.done();
         var note = stored.pins(image.clusterId());
         return StoreResult.then(Steps.find(note::read), read -> {
             var wanted = older.stream().map(BackupKey::wallMs).collect(Collectors.toCollection(TreeSet::new));

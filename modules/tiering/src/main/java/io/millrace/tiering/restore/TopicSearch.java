@@ -18,6 +18,7 @@ import io.millrace.tiering.backup.BackupKey;
 import io.millrace.tiering.backup.RecentHistory;
 import io.millrace.tiering.backup.StoredBackups;
 import io.millrace.tiering.read.StoredObjects;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -68,9 +69,31 @@ final class TopicSearch {
             var source = found == null ? nameless : found;
             if (source == null) return Promise.completed(StoreResult.of(Optional.<TopicSource>empty()));
             return request.atMs() != null
-                    ? withLaterUploads(source)
+                    ? atTime(source, request.atMs())
                     : StoreResult.then(withLaterPartitions(source), this::withLaterUploads);
         });
+    }
+
+    /// Only records follow between two backups. With delays not even these do: they may wait in the backup too.
+    private Promise<StoreResult<Optional<TopicSource>>> atTime(TopicSource source, long atMs) {
+        var backup = source.backup();
+        boolean hasDelays = backup.image()
+                .config(ConfigResource.topic(source.topic().name()))
+                .containsKey(TopicSettings.DELIVERY_DELAY.name());
+        if (atMs > backup.wallMs())
+            allBackups.stream()
+                    .mapToLong(BackupKey::wallMs)
+                    .filter(wallMs -> wallMs > atMs)
+                    .min()
+                    .ifPresent(nextMs ->
+                            warnings.accept("%s from after the backup of %s may be missing. The next backup is of %s"
+                                    .formatted(
+                                            hasDelays
+                                                    ? "records and deletions"
+                                                    : "transactions, deletions and the records that followed them",
+                                            Instant.ofEpochMilli(backup.wallMs()),
+                                            Instant.ofEpochMilli(nextMs))));
+        return hasDelays ? Promise.completed(StoreResult.of(Optional.of(source))) : withLaterUploads(source);
     }
 
     private Promise<StoreResult<Boolean>> read(BackupKey key) {

@@ -84,6 +84,16 @@ class BackupRetentionTest {
     }
 
     @Test
+    void theFirstBackupOfAPartitionIsNotThinnedOut() {
+        var retention = process(Duration.ofDays(1));
+        run(retention, 2);
+        var topic = cluster.image().topic(BackedUpCluster.ORDERS.topicId()).orElseThrow();
+        cluster.apply(new MetadataRecord.PartitionCreated(
+                topic.id(), topic.partitions().size(), topic.partitions().getFirst()));
+        assertEquals(List.of(1L, 3L, 5L), run(retention, 20).subList(0, 3));
+    }
+
+    @Test
     void aHoldKeepsTheBackupsBeforeItButLetsNoneAccumulate() {
         var retention = process(Duration.ZERO);
         run(retention, 2);
