@@ -340,7 +340,8 @@ public final class ApiTable {
                 ApiKeys.SHARE_GROUP_HEARTBEAT,
                 1,
                 1,
-                new ShareGroupLevelCheck<>(new ShareGroupHeartbeatHandler(groups)));
+                new ShareGroupLevelCheck<>(
+                        MovingGroupCheck.ofShares(context.links(), new ShareGroupHeartbeatHandler(groups))));
         register(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, new ShareGroupLevelCheck<>(new ShareGroupDescribeHandler(groups)));
         register(
                 ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,

@@ -30,6 +30,7 @@ import io.millrace.replica.Shards;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.coordinator.BrokerClients;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -106,10 +107,11 @@ public final class LinkRuntime {
                 () -> new LinkReport.Failed("the node is stopping"));
     }
 
-    /// Whether a new member may join a consumer group now; see [GroupGate].
-    public Promise<Boolean> mayJoin(Shard caller, String group) {
+    /// Whether a new member may join a group now; see [GroupGate#mayJoin].
+    public Promise<Boolean> mayJoin(Shard caller, String group, Supplier<Collection<String>> topics) {
         if (parts == null || GroupGate.linksOf(caller.image(), group).isEmpty()) return Promise.completed(true);
-        return shards.call(first, caller, _ -> parts().groups().mayJoin(group), () -> false);
+        var subscribed = topics.get();
+        return shards.call(first, caller, _ -> parts().groups().mayJoin(group, subscribed), () -> false);
     }
 
     /// Creates the topics of a client here, or at the source of a link; see [ForwardedCreation].
@@ -171,14 +173,15 @@ public final class LinkRuntime {
                 new PerShard<>(shards, shard -> new ShardMirrors(clusters.of(shard), shards, opener, this::trafficOf));
         var cluster = clusters.of(first);
         var duties = new LinkDuties(cluster, opener, () -> Optional.ofNullable(bridges));
+        var groups = new GroupGate(cluster, opener);
         var created = new Parts(
                 clusters,
                 mirrors,
                 duties,
                 new LinkAdmin(cluster, opener, duties),
                 new ForwardedCreation(cluster, opener),
-                new QueryAnswers(cluster, shards, mirrors, duties),
-                new GroupGate(cluster, opener));
+                new QueryAnswers(cluster, shards, mirrors, duties, groups),
+                groups);
         parts = created;
         return created;
     }

@@ -7,10 +7,13 @@ import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
 import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
+import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ConcurrencyLimiter;
+import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import io.millrace.wire.SkippedEndField;
@@ -121,26 +124,45 @@ public final class AlterShareGroupOffsetsHandler
     private Promise<Errors> reset(
             RequestContext context, String group, Uuid topicId, AlterShareGroupOffsetsRequestPartition partition) {
         var id = new SharePartition(group, topicId, partition.partitionIndex());
-        long skippedEnd = Math.min(SkippedEndField.read(partition), partition.startOffset());
-        return states.reset(context.shard(), id, partition.startOffset())
-                .flatMap(code -> code == Errors.NONE && skippedEnd > 0
-                        ? markSkipped(context, id, skippedEnd)
-                        : Promise.completed(code));
+        var copy = ConnectionState.isNode(context.connection()) ? ShareStateField.read(partition) : null;
+        if (copy != null) return add(context, id, copy);
+        // a reset forgets which records the group has skipped, but a restore must not
+        long skippedEnd = Math.max(0, Math.min(SkippedEndField.read(partition), partition.startOffset()));
+        return replace(
+                context,
+                id,
+                new ShareState(0, 0, partition.startOffset(), 0, List.of(), new Progress(OffsetSet.EMPTY, skippedEnd)));
     }
 
-    /// A reset forgets which records the group has skipped, but a restore must not.
-    private Promise<Errors> markSkipped(RequestContext context, SharePartition id, long skippedEnd) {
+    /// See [ShareStateField].
+    private Promise<Errors> add(RequestContext context, SharePartition id, ShareState copy) {
+        return states.inspect(context.shard(), id).flatMap(result -> switch (result) {
+            case ShareStateStore.ReadResult.Refused(var code) -> Promise.completed(code);
+            case ShareStateStore.ReadResult.Found(var stored) -> {
+                var union = stored.union(copy);
+                yield union.equals(stored) ? Promise.completed(Errors.NONE) : replace(context, id, union);
+            }
+        });
+    }
+
+    /// The reset makes the leader of the partition read the state again.
+    private Promise<Errors> replace(RequestContext context, SharePartition id, ShareState wanted) {
+        boolean hasMore = !wanted.batches().isEmpty() || !wanted.progress().equals(Progress.NONE);
+        return states.reset(context.shard(), id, wanted.startOffset())
+                .flatMap(code -> code == Errors.NONE && hasMore ? write(context, id, wanted) : Promise.completed(code));
+    }
+
+    private Promise<Errors> write(RequestContext context, SharePartition id, ShareState wanted) {
         return states.summaries(context.shard(), List.of(id)).flatMap(results -> {
             if (!(results.get(id) instanceof ShareStateStore.SummaryResult.Found state))
                 return Promise.completed(Errors.COORDINATOR_NOT_AVAILABLE);
-            var progress = new Progress(OffsetSet.EMPTY, skippedEnd);
             var change = new ShareStateStore.Change(
                     state.epoch(),
                     state.leaderEpoch(),
-                    state.startOffset(),
-                    state.completeCount(),
-                    List.of(),
-                    progress);
+                    wanted.startOffset(),
+                    wanted.completeCount(),
+                    wanted.batches(),
+                    wanted.progress());
             return states.write(context.shard(), id, change);
         });
     }

@@ -8,9 +8,12 @@ import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.queue.sharestate.ShareStateStore;
+import io.millrace.queue.sharestate.ShareStateStore.ReadResult;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.ConcurrencyLimiter;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
 import io.millrace.wire.SkippedEndField;
@@ -34,6 +37,7 @@ public final class DescribeShareGroupOffsetsHandler
         implements ApiHandler<DescribeShareGroupOffsetsRequestData, DescribeShareGroupOffsetsResponseData> {
 
     private static final long UNKNOWN_LAG = -1;
+    private static final int MAX_READS_AT_A_TIME = 64;
 
     private final GroupCommandRouter groups;
     private final ShareStateStore states;
@@ -62,7 +66,11 @@ public final class DescribeShareGroupOffsetsHandler
         if (group.isEmpty()) return Promise.completed(refused(context, group, Errors.INVALID_GROUP_ID));
         return groups.submit(context.shard(), group, token -> new FindShareState(token, group))
                 .flatMap(result -> switch (result) {
-                    case ShareStateFound(var partitions) -> describe(context, request, partitions);
+                    case ShareStateFound(var partitions) ->
+                        describe(context, request, partitions)
+                                .flatMap(found -> ShareStateField.isRequested(request)
+                                        ? addStates(context, found)
+                                        : Promise.completed(found));
                     case Refused(var code, var _) -> Promise.completed(refused(context, group, code));
                     default -> throw GroupErrorMapping.unexpectedResponse(result);
                 });
@@ -87,6 +95,27 @@ public final class DescribeShareGroupOffsetsHandler
                     for (var topic : topics) response.topics().add(topic(context, topic, started, found));
                     return response;
                 }));
+    }
+
+    private Promise<DescribeShareGroupOffsetsResponseGroup> addStates(
+            RequestContext context, DescribeShareGroupOffsetsResponseGroup group) {
+        var limiter = new ConcurrencyLimiter(MAX_READS_AT_A_TIME);
+        var added = new ArrayList<Promise<DescribeShareGroupOffsetsResponsePartition>>();
+        for (var topic : group.topics()) {
+            for (var partition : topic.partitions()) {
+                var id = new SharePartition(group.groupId(), topic.topicId(), partition.partitionIndex());
+                var read = limiter.submit(
+                        () -> states.inspect(context.shard(), id),
+                        () -> new ReadResult.Refused(Errors.COORDINATOR_NOT_AVAILABLE));
+                added.add(read.map(result -> switch (result) {
+                    case ReadResult.Found(var state) ->
+                        ShareStateField.with(state, partition).setStartOffset(state.startOffset());
+                    case ReadResult.Refused(var code) ->
+                        partition.setErrorCode(context.countError(code).code());
+                }));
+            }
+        }
+        return Promise.allOf(added).map(_ -> group);
     }
 
     /// All partitions in which the group has state. Deleted topics are left out.

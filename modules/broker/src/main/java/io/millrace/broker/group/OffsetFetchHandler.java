@@ -14,6 +14,7 @@ import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.OwnOffsetField;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -70,13 +71,13 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
     @Override
     public Promise<OffsetFetchResponseData> handle(RequestContext context, OffsetFetchRequestData request) {
         int version = context.version();
+        OffsetFormat format = offset -> partition(context, offset, request);
         if (version < FIRST_VERSION_WITH_GROUPS)
-            return fetch(context, singleGroup(request), request.requireStable())
-                    .map(group -> singleGroupResponse(group, version));
+            return fetch(context, singleGroup(request), format).map(group -> singleGroupResponse(group, version));
 
         var fetched = new ArrayList<Promise<OffsetFetchResponseGroup>>(
                 request.groups().size());
-        for (var group : request.groups()) fetched.add(fetch(context, group, request.requireStable()));
+        for (var group : request.groups()) fetched.add(fetch(context, group, format));
         return Promise.allOf(fetched).map(OffsetFetchHandler::groupsResponse);
     }
 
@@ -93,7 +94,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
     }
 
     private Promise<OffsetFetchResponseGroup> fetch(
-            RequestContext context, OffsetFetchRequestGroup group, boolean requireStable) {
+            RequestContext context, OffsetFetchRequestGroup group, OffsetFormat format) {
         boolean byId = context.version() >= FIRST_VERSION_WITH_TOPIC_IDS;
         var image = context.image();
         var topics = group.topics() == null ? null : existingTopics(image, group.topics(), byId);
@@ -104,8 +105,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
                         context.shard(),
                         group.groupId(),
                         token -> new FetchOffsets(token, group.groupId(), member, topics))
-                .map(result ->
-                        response(context, image, group, fetched -> partition(context, fetched, requireStable), result))
+                .map(result -> response(context, image, group, format, result))
                 .flatMap(response ->
                         topics == null ? Promise.completed(response) : firstOffsets.fillIn(context, response));
     }
@@ -204,11 +204,13 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
     }
 
     private static OffsetFetchResponsePartitions partition(
-            RequestContext context, FetchedOffset fetched, boolean requireStable) {
-        if (!requireStable || !fetched.isPending()) {
+            RequestContext context, FetchedOffset fetched, OffsetFetchRequestData request) {
+        if (!request.requireStable() || !fetched.isPending()) {
             var partition = partition(fetched.partition(), fetched.offset());
-            return partition.setCommittedLeaderEpoch(
-                    OffsetCommitEntries.visibleEpoch(context, partition.committedLeaderEpoch()));
+            boolean isOwn = partition.committedLeaderEpoch() != CommittedOffset.COPIED;
+            return OwnOffsetField.with(isOwn && OwnOffsetField.isIn(request), partition)
+                    .setCommittedLeaderEpoch(
+                            OffsetCommitEntries.visibleEpoch(context, partition.committedLeaderEpoch()));
         }
         return partition(fetched.partition(), null)
                 .setErrorCode(context.countError(Errors.UNSTABLE_OFFSET_COMMIT).code());
@@ -238,7 +240,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
             var old = new OffsetFetchResponseTopic().setName(topic.name());
             for (var partition : topic.partitions()) {
                 old.partitions()
-                        .add(new OffsetFetchResponsePartition()
+                        .add(OwnOffsetField.with(OwnOffsetField.isIn(partition), new OffsetFetchResponsePartition())
                                 .setPartitionIndex(partition.partitionIndex())
                                 .setCommittedOffset(partition.committedOffset())
                                 .setCommittedLeaderEpoch(partition.committedLeaderEpoch())

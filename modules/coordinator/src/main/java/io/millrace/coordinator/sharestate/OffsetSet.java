@@ -85,6 +85,17 @@ public final class OffsetSet {
         return new OffsetSet(rest);
     }
 
+    /// Without the offsets from `end` on.
+    OffsetSet before(long end) {
+        int index = indexOf(parts, end);
+        if (index == parts.size()) return this;
+        var rest = new ArrayList<>(parts.subList(0, index));
+        var divided = parts.get(index);
+        if (divided.bits() == null) add(rest, divided.first(), end);
+        else add(rest, Part.page(divided.first(), divided.bits().get(0, divided.indexOf(end))));
+        return new OffsetSet(rest);
+    }
+
     private static void add(List<Part> parts, long first, long end) {
         for (long offset = first; offset < end; ) {
             long page = pageOf(offset);

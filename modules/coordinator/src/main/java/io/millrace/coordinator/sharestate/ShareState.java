@@ -1,6 +1,8 @@
 package io.millrace.coordinator.sharestate;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The stored state of a share group in one partition.
 ///
@@ -51,6 +53,46 @@ public record ShareState(
                 count,
                 StateBatches.without(finished, StateBatches.from(start, StateBatches.merge(batches, changes))),
                 new Progress(finished, added.skippedEnd()));
+    }
+
+    /// With what the group has done in another cluster. Nothing is taken back: a record is finished if it is in
+    /// either state, and has the higher number of deliveries.
+    public ShareState union(ShareState other) {
+        var all = Stream.concat(batches.stream(), other.batches.stream())
+                .sorted(Comparator.comparingInt(StateBatch::deliveryCount))
+                .toList();
+        long skippedEnd = (other.startOffset > startOffset ? other : this).progress.skippedEnd();
+        return after(
+                        leaderEpoch,
+                        other.startOffset,
+                        UNKNOWN_COUNT,
+                        all,
+                        new Progress(other.progress.finished(), skippedEnd))
+                .counted();
+    }
+
+    /// Without what it says about the offsets from `end` on.
+    public ShareState before(long end) {
+        if (endOffset() <= end) return this;
+        var kept = batches.stream()
+                .filter(batch -> batch.offsets().first() < end)
+                .map(batch -> batch.at(
+                        batch.offsets().first(), Math.min(end, batch.offsets().end())))
+                .toList();
+        var rest = new Progress(progress.finished().before(end), Math.min(end, progress.skippedEnd()));
+        return new ShareState(epoch, leaderEpoch, Math.min(end, startOffset), UNKNOWN_COUNT, kept, rest).counted();
+    }
+
+    /// With the number of complete records that follows from the other fields.
+    public ShareState counted() {
+        var finished = progress.finished();
+        long count = finished.count(0, Long.MAX_VALUE);
+        for (var batch : batches) {
+            var offsets = batch.offsets();
+            if (batch.state().isFinal()) count += offsets.count() - finished.count(offsets.first(), offsets.end());
+        }
+        return new ShareState(
+                epoch, leaderEpoch, startOffset, (int) Math.min(Integer.MAX_VALUE, count), batches, progress);
     }
 
     /// One past the last offset of which something is stored.

@@ -26,7 +26,7 @@ class OffsetSetTest {
             for (int step = 0; step < 30; step++) {
                 int first = random.nextBoolean() ? random.nextInt(END) : 4_096 * random.nextInt(5);
                 int end = first + (random.nextBoolean() ? random.nextInt(9_000) : 4_096 * random.nextInt(3));
-                switch (random.nextInt(6)) {
+                switch (random.nextInt(7)) {
                     case 0 -> {
                         set = set.from(first);
                         model.clear(0, first);
@@ -38,6 +38,10 @@ class OffsetSetTest {
                             model.set(offset, offset + 2);
                         }
                         set = set.with(scattered);
+                    }
+                    case 2 -> {
+                        set = set.before(end);
+                        model = model.get(0, end);
                     }
                     default -> {
                         set = set.with(first, end);

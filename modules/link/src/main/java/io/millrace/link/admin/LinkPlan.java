@@ -43,7 +43,7 @@ final class LinkPlan {
             var parts = List.of(
                     topics(source, link, plan, snapshot, image),
                     Promise.completed(unmatched(link.spec(), snapshot)),
-                    groups(source, link.spec(), plan.names()),
+                    groups(source, link.spec(), plan.names(), snapshot),
                     acls(source, link.spec(), plan, snapshot, image).map(List::of),
                     Promise.completed(NEVER_COPIED));
             return Promise.allOf(parts)
@@ -85,32 +85,34 @@ final class LinkPlan {
         return items;
     }
 
-    private static Promise<List<PlanItem>> groups(SourceCluster source, LinkSpec spec, Map<String, String> topics) {
+    private static Promise<List<PlanItem>> groups(
+            SourceCluster source, LinkSpec spec, Map<String, String> topics, SourceSnapshot snapshot) {
         return Replies.then(
                         GroupRequests.list(source),
-                        groups -> Replies.each(groups, group -> group(source, spec, group, topics)))
+                        groups -> Replies.each(groups, group -> group(source, spec, group, topics, snapshot)))
                 .map(reply -> reply instanceof Reply.Answered<List<PlanItem>> items
                         ? items.value()
                         : List.of(PlanItem.skipped(PlanItem.Kind.GROUP, "", Replies.failureOf(reply))));
     }
 
     private static Promise<Reply<PlanItem>> group(
-            SourceCluster source, LinkSpec spec, ListedGroup group, Map<String, String> topics) {
+            SourceCluster source,
+            LinkSpec spec,
+            ListedGroup group,
+            Map<String, String> topics,
+            SourceSnapshot snapshot) {
         var kind = group.isShareGroup() ? PlanItem.Kind.SHARE_GROUP : PlanItem.Kind.GROUP;
         var name = SourceText.excerpt(group.name());
+        var shareNote = snapshot.hasLinks()
+                ? "with its finished records, delivery counts and pauses at a planned cutover, unless the source runs an older release"
+                : "records after its first unfinished record are delivered again";
         if (!spec.groups().matches(group.name()))
             return Replies.answered(PlanItem.skipped(kind, name, "the link does not select it"));
         return Replies.map(
                 GroupRequests.offsets(source, group, topics::containsKey, false),
                 offsets -> offsets.isEmpty()
                         ? PlanItem.skipped(kind, name, "it has no offsets in these topics yet")
-                        : PlanItem.copied(
-                                kind,
-                                name,
-                                name,
-                                group.isShareGroup()
-                                        ? "records after its first unfinished record are delivered again"
-                                        : ""));
+                        : PlanItem.copied(kind, name, name, group.isShareGroup() ? shareNote : ""));
     }
 
     private static Promise<PlanItem> acls(

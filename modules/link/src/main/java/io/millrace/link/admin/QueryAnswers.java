@@ -8,6 +8,7 @@ import io.millrace.link.mirror.ShardMirrors;
 import io.millrace.link.query.LinkQuery;
 import io.millrace.link.query.LinkReport;
 import io.millrace.link.query.ReplicaReport;
+import io.millrace.link.sync.GroupGate;
 import io.millrace.metadata.controller.LinkCommand;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
@@ -35,18 +36,22 @@ public final class QueryAnswers {
     private final Shards shards;
     private final PerShard<ShardMirrors> mirrors;
     private final LinkDuties duties;
+    private final GroupGate groups;
 
-    public QueryAnswers(LocalCluster cluster, Shards shards, PerShard<ShardMirrors> mirrors, LinkDuties duties) {
+    public QueryAnswers(
+            LocalCluster cluster, Shards shards, PerShard<ShardMirrors> mirrors, LinkDuties duties, GroupGate groups) {
         this.cluster = cluster;
         this.shards = shards;
         this.mirrors = mirrors;
         this.duties = duties;
+        this.groups = groups;
     }
 
     public Promise<LinkReport> answer(LinkQuery query) {
         return switch (query) {
             case LinkQuery.OfReplicas(long index, var topics) -> replicas(index, topics);
-            case LinkQuery.OfFindings(var link) -> Promise.completed(duties.findings(link));
+            case LinkQuery.OfFindings(var link) ->
+                Promise.completed(duties.findings(link).with(groups.troubles(link)));
             case LinkQuery.OfSource(var link) -> describeSource(link);
             case LinkQuery.SetExports(var exports) -> setExports(exports);
         };

@@ -79,7 +79,7 @@ record GroupCheck(LocalCluster cluster, SourceCluster source, Link link, Set<Str
                     var atSource =
                             theirs.stream().collect(Collectors.toMap(GroupOffset::partition, GroupOffset::offset));
                     return own.stream()
-                            .filter(offset -> !offset.isCopy())
+                            .filter(offset -> offset.isOwn() || here.isShareGroup())
                             .flatMap(offset ->
                                     compare(here, offset, atSource.getOrDefault(offset.partition(), offset.offset()))
                                             .stream())

@@ -4,11 +4,15 @@ import io.millrace.coordinator.group.state.CommittedOffset;
 import io.millrace.link.connection.Call;
 import io.millrace.link.connection.Reply;
 import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateField;
+import io.millrace.wire.OwnOffsetField;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -56,9 +60,29 @@ public final class GroupRequests {
         return Replies.flatEach(brokers.nodes(), node -> list(brokers, node));
     }
 
+    /// A group by its name; empty if it does not exist.
+    public static Promise<Reply<Optional<ListedGroup>>> find(Brokers brokers, String name) {
+        return Replies.then(
+                locate(brokers, name, false),
+                located -> Replies.then(list(brokers, located.coordinator()), all -> {
+                    var listed = all.stream()
+                            .filter(group -> group.name().equals(name))
+                            .findFirst();
+                    if (listed.isPresent()) return Replies.answered(listed);
+                    // a listing also lacks a group whose coordinator has just moved, or that the user may not describe
+                    return Replies.map(
+                            hasMembers(brokers, located),
+                            hasMembers -> Optional.of(located).filter(_ -> hasMembers));
+                }));
+    }
+
     /// A group by its name, without its state.
     public static Promise<Reply<ListedGroup>> locate(Brokers brokers, String name, boolean isShareGroup) {
         return Replies.map(brokers.coordinatorOf(name), node -> new ListedGroup(name, node, isShareGroup, ""));
+    }
+
+    public static Promise<Reply<Boolean>> hasMembers(Brokers brokers, String name) {
+        return Replies.then(locate(brokers, name, false), group -> hasMembers(brokers, group));
     }
 
     public static Promise<Reply<Boolean>> hasMembers(Brokers brokers, ListedGroup group) {
@@ -70,14 +94,12 @@ public final class GroupRequests {
                 _ -> new DescribeGroupsRequestData().setGroups(List.of(group.name())),
                 DescribeGroupsResponseData.class);
         return Replies.then(brokers.send(group.coordinator(), call), response -> {
+            for (var found : response.groups()) if (found.errorCode() != 0) return failed(group, found.errorCode());
             // DescribeGroups calls every group dead that is not a classic group.
-            if (response.groups().stream()
-                    .anyMatch(found ->
-                            found.errorCode() == 0 && found.groupState().equals("Dead")))
+            if (response.groups().stream().anyMatch(found -> found.groupState().equals("Dead")))
                 return isListedAsActive(brokers, group);
             return Replies.answered(response.groups().stream()
-                    .anyMatch(
-                            found -> found.errorCode() != 0 || !found.members().isEmpty()));
+                    .anyMatch(found -> !found.members().isEmpty()));
         });
     }
 
@@ -91,17 +113,26 @@ public final class GroupRequests {
         return !group.state().equalsIgnoreCase("Empty") && !group.state().equalsIgnoreCase("Dead");
     }
 
+    /// All offsets of a group that is known by its name.
+    public static Promise<Reply<Map<TopicPartition, GroupOffset>>> offsets(
+            Brokers brokers, String name, boolean isShareGroup) {
+        return Replies.map(
+                Replies.then(locate(brokers, name, isShareGroup), group -> offsets(brokers, group, _ -> true, false)),
+                GroupOffset::byPartition);
+    }
+
     /// The offsets of a group in some topics.
     ///
-    /// @param mustBeStable whether to fail while an open transaction may change an offset
+    /// @param mustBeStable whether to fail while an open transaction may change an offset. A share group at a
+    ///                     Millrace cluster then tells its whole state
     public static Promise<Reply<List<GroupOffset>>> offsets(
             Brokers brokers, ListedGroup group, Predicate<String> topics, boolean mustBeStable) {
-        if (group.isShareGroup()) return startOffsets(brokers, group, topics);
+        if (group.isShareGroup()) return startOffsets(brokers, group, topics, mustBeStable);
         var call = new Call<>(
                 ApiKeys.OFFSET_FETCH,
                 2,
                 7,
-                version -> new OffsetFetchRequestData()
+                version -> OwnOffsetField.with(version >= OwnOffsetField.FIRST_VERSION, new OffsetFetchRequestData())
                         .setGroupId(group.name())
                         .setTopics(null)
                         .setRequireStable(mustBeStable && version >= 7),
@@ -118,8 +149,12 @@ public final class GroupRequests {
                             new TopicPartition(topic.name(), partition.partitionIndex()),
                             partition.committedOffset(),
                             Objects.requireNonNullElse(partition.metadata(), ""),
-                            partition.committedLeaderEpoch() == CommittedOffset.COPIED,
-                            0));
+                            // nodes of older releases tell that only by the epoch, and only to their own cluster
+                            brokers instanceof LocalCluster
+                                    ? partition.committedLeaderEpoch() != CommittedOffset.COPIED
+                                    : OwnOffsetField.isIn(partition),
+                            0,
+                            null));
                 }
             }
             return Replies.answered(offsets);
@@ -127,11 +162,12 @@ public final class GroupRequests {
     }
 
     private static Promise<Reply<List<GroupOffset>>> startOffsets(
-            Brokers brokers, ListedGroup group, Predicate<String> topics) {
+            Brokers brokers, ListedGroup group, Predicate<String> topics, boolean withStates) {
         var request = new DescribeShareGroupOffsetsRequestData()
                 .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
                         .setGroupId(group.name())
                         .setTopics(null)));
+        if (withStates) ShareStateField.request(request.groups().getFirst());
         var call = new Call<>(
                 ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 0, _ -> request, DescribeShareGroupOffsetsResponseData.class);
         return Replies.then(brokers.send(group.coordinator(), call), response -> {
@@ -148,7 +184,8 @@ public final class GroupRequests {
                             partition.startOffset(),
                             "",
                             false,
-                            SkippedEndField.read(partition)));
+                            SkippedEndField.read(partition),
+                            ShareStateField.read(partition)));
                 }
             }
             return Replies.answered(offsets);
@@ -166,8 +203,7 @@ public final class GroupRequests {
                     case GROUP_AUTHORIZATION_FAILED ->
                         "the link's user needs the right to describe group %s at the source, unless the link excludes it"
                                 .formatted(group.name());
-                    default ->
-                        "the offsets of group %s cannot be read: %s".formatted(group.name(), Errors.forCode(code));
+                    default -> "the coordinator of group %s answers %s".formatted(group.name(), Errors.forCode(code));
                 });
     }
 }

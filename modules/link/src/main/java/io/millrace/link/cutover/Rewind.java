@@ -180,20 +180,23 @@ public final class Rewind {
                 GroupRequests.list(cluster),
                 groups -> Replies.each(
                         groups,
-                        group -> Replies.then(GroupRequests.offsets(cluster, group, limits::covers, true), offsets -> {
-                            if (!group.isShareGroup())
-                                return OffsetWriter.commit(
-                                        cluster,
-                                        group.name(),
-                                        limits.translate(offsets),
-                                        CommittedOffset.HANDED_TO_LINK);
-                            return Replies.then(
-                                    OffsetWriter.setStartOffsets(cluster, group.name(), limits.translate(offsets)),
-                                    isWritten -> isWritten
-                                            ? Replies.answered(true)
-                                            : Replies.failed(
-                                                    "share group " + group.name() + " has members here: stop them"));
-                        })));
+                        group -> Replies.then(
+                                GroupRequests.offsets(cluster, group, limits::covers, !group.isShareGroup()),
+                                offsets -> {
+                                    if (!group.isShareGroup())
+                                        return OffsetWriter.commit(
+                                                cluster,
+                                                group.name(),
+                                                limits.translate(offsets),
+                                                CommittedOffset.HANDED_TO_LINK);
+                                    return Replies.then(
+                                            OffsetWriter.setStartOffsets(
+                                                    cluster, group.name(), limits.translate(offsets)),
+                                            isWritten -> isWritten
+                                                    ? Replies.answered(true)
+                                                    : Replies.failed("share group " + group.name()
+                                                            + " has members here: stop them"));
+                                })));
     }
 
     /// @param partitions of the topic that the step creates; 0 for none

@@ -47,19 +47,33 @@ public final class LinkStatuses {
         var image = cluster.image();
         var link = image.links().find(known.id()).orElse(known);
         var mirrors = MirroredTopic.of(image, link.id(), state -> state != MirrorState.RECEIVING);
-        var findings = LinkDuties.responsibleNode(image, link)
-                .map(node -> cluster.ask(node, new LinkQuery.OfFindings(link.id()), LinkReport.Findings.class))
-                .orElseGet(() -> Replies.failed("no node is active"));
+        var findings = findings(cluster, link);
         var ids = Stream.concat(mirrors.stream(), MirroredTopic.delayLogOf(image, link.id()).stream())
                 .map(MirroredTopic::id)
                 .toList();
         return cluster.replicasOf(ids)
-                .flatMap(replicas -> findings.map(reply -> new LinkStatuses(image, link, replicas.leaders())
-                        .status(
-                                mirrors,
-                                reply instanceof Reply.Answered<LinkReport.Findings> found
-                                        ? found.value()
-                                        : LinkReport.Findings.of(Trouble.passing(Replies.failureOf(reply))))));
+                .flatMap(replicas -> findings.map(
+                        found -> new LinkStatuses(image, link, replicas.leaders()).status(mirrors, found)));
+    }
+
+    /// Groups wait at their coordinators, so the other nodes are asked too.
+    private static Promise<LinkReport.Findings> findings(LocalCluster cluster, Link link) {
+        var responsible = LinkDuties.responsibleNode(cluster.image(), link);
+        if (responsible.isEmpty())
+            return Promise.completed(LinkReport.Findings.of(Trouble.passing("no node is active")));
+        var query = new LinkQuery.OfFindings(link.id());
+        var all = cluster.ask(responsible.get(), query, LinkReport.Findings.class)
+                .map(reply -> reply instanceof Reply.Answered<LinkReport.Findings> found
+                        ? found.value()
+                        : LinkReport.Findings.of(Trouble.passing(Replies.failureOf(reply))));
+        for (int node : cluster.nodes()) {
+            if (node == responsible.get() || link.spec().isBridge()) continue;
+            var asked = cluster.ask(node, query, LinkReport.Findings.class);
+            all = all.flatMap(known -> asked.map(reply -> reply instanceof Reply.Answered<LinkReport.Findings> found
+                    ? known.with(found.value().troubles())
+                    : known));
+        }
+        return all;
     }
 
     private LinkStatus status(List<MirroredTopic> topics, LinkReport.Findings findings) {

@@ -13,7 +13,8 @@ public sealed interface LinkQuery {
     /// [LinkReport.Replicas].
     record OfReplicas(long index, List<Uuid> topics) implements LinkQuery {}
 
-    /// What the node that is responsible for a link has found. Answered with [LinkReport.Findings].
+    /// Which groups wait at a node, and what it has found if it is responsible for the link.
+    /// Answered with [LinkReport.Findings].
     record OfFindings(Uuid link) implements LinkQuery {}
 
     /// What Kafka's requests do not tell about a source. Answered with [LinkReport.Source].

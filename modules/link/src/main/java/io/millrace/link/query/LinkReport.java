@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,14 @@ public sealed interface LinkReport {
             String progress,
             List<Trouble> troubles,
             @Nullable Lag bridgeLag) implements LinkReport {
+
+        /// With further troubles.
+        public Findings with(List<Trouble> more) {
+            return new Findings(
+                    progress,
+                    Stream.concat(troubles.stream(), more.stream()).distinct().toList(),
+                    bridgeLag);
+        }
 
         public static Findings of(Trouble trouble) {
             return new Findings("", List.of(trouble), null);

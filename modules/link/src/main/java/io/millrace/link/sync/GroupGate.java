@@ -1,31 +1,36 @@
 package io.millrace.link.sync;
 
-import io.millrace.coordinator.group.state.CommittedOffset;
-import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.GroupRequests;
-import io.millrace.link.cluster.GroupRequests.ListedGroup;
 import io.millrace.link.cluster.LocalCluster;
-import io.millrace.link.cluster.PartitionRequests;
 import io.millrace.link.cluster.Replies;
-import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.Reply;
+import io.millrace.link.connection.SourceText;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.Promise;
 import io.millrace.model.link.MirrorState;
+import io.millrace.model.link.Trouble;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides whether a member may join a consumer group while a link forwards. A group that reads the link's topics
-/// at the source starts here only when it has no members there, and its last offsets are copied. So its members
-/// can move one by one, and no record is processed twice.
+/// Decides whether the first member of a group may join in this cluster. So the members of a group can move one by
+/// one, and no record is processed twice.
+///
+/// Invariant: a group that a link selects starts here only when it has no members at the source, and its last
+/// offsets are copied. [Rule] has the exceptions.
 public final class GroupGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupGate.class);
@@ -33,12 +38,48 @@ public final class GroupGate {
     /// For how long a decision holds, since members that are refused ask again at once.
     private static final long DECISION_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /// For how long the source is awaited if a group can start without it.
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /// After a promotion, a source that has been unreachable for so long counts as switched off.
+    private static final long SWITCHED_OFF_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /// A group counts as waiting for so long after a refusal. Longer than a request to a silent source takes.
+    private static final long WAITING_NS = TimeUnit.SECONDS.toNanos(15);
+
     /// Members of further groups get a retriable error.
     private static final int MAX_DECISIONS = 64;
 
+    /// Further waiting groups are not listed in the status.
+    private static final int MAX_LISTED = 100;
+
+    /// When a group starts although the source may still run it.
+    private enum Rule {
+        /// If the source does not tell, and the group has committed in the mirrors: it has moved, or belongs here.
+        MOVING,
+        /// The same, or if the source is switched off.
+        PROMOTED,
+        /// If the source does not tell at once.
+        FAILED_OVER,
+        /// Always: the topics have other names here, and a group may run in both clusters.
+        RENAMED
+    }
+
+    private record Question(Link link, String group, Rule rule) {}
+
+    private record Waiter(Uuid link, String group) {}
+
+    private record Outage(long firstNs, long lastNs) {}
+
+    private record Refusal(Trouble trouble, long atNs) {}
+
     private final LocalCluster cluster;
     private final Sources sources;
-    private final Map<String, Promise<Boolean>> decisions = new HashMap<>();
+    private final Map<Question, Promise<Boolean>> decisions = new HashMap<>();
+    private final Map<Waiter, Refusal> refusals = new LinkedHashMap<>();
+
+    /// By link, if the last attempt to reach its source has failed, and is recent.
+    private final Map<Uuid, Outage> outages = new HashMap<>();
 
     public GroupGate(LocalCluster cluster, Sources sources) {
         this.cluster = cluster;
@@ -48,107 +89,178 @@ public final class GroupGate {
     /// The links that may keep a group waiting. Any thread.
     public static List<Link> linksOf(ClusterImage image, String group) {
         return image.links().all().stream()
-                .filter(link -> link.mode() == Link.Mode.FORWARDING
-                        && !link.isPaused()
+                .filter(link -> !link.spec().isBridge()
+                        && !group.isEmpty()
                         && link.spec().groups().matches(group))
                 .toList();
     }
 
-    public Promise<Boolean> mayJoin(String group) {
-        var known = decisions.get(group);
-        if (known != null) return known;
-        if (decisions.size() >= MAX_DECISIONS) return Promise.completed(false);
-        var decision = Replies.each(linksOf(cluster.image(), group), link -> check(link, group))
-                .map(reply -> {
-                    if (reply instanceof Reply.Failed<?> failure)
-                        LOG.debug("group {} does not start yet: {}", group, failure.reason());
-                    cluster.loop().schedule(DECISION_NS, () -> decisions.remove(group));
-                    return reply instanceof Reply.Answered;
-                });
-        decisions.put(group, decision);
-        return decision;
+    /// @param topics that the member subscribes to; empty if they are unknown
+    public Promise<Boolean> mayJoin(String group, Collection<String> topics) {
+        var answers = new ArrayList<Promise<Boolean>>();
+        for (var link : linksOf(cluster.image(), group))
+            ruleOf(link, topics).ifPresent(rule -> answers.add(decide(new Question(link, group, rule))));
+        return Promise.allOf(answers).map(all -> !all.contains(false));
     }
 
-    /// Fails if the group has to wait. A group with offsets of its own in the mirrors has moved, or belongs here.
-    private Promise<Reply<Boolean>> check(Link link, String group) {
-        var local = Replies.then(
-                GroupRequests.locate(cluster, group, false),
-                located -> GroupRequests.offsets(cluster, located, topic -> isCopiedBy(link, topic), false));
-        return Replies.then(local, offsets -> {
-            if (offsets.stream().anyMatch(offset -> !offset.isCopy())) return Replies.answered(true);
-            return Sources.use(
-                    sources.open(link, cluster.loop()),
-                    source -> find(source, group).flatMap(found -> {
-                        // as far as is known, the group has nothing to do with the source
-                        if (found instanceof Reply.Failed && offsets.isEmpty()) return Replies.answered(true);
-                        return Replies.then(
-                                Promise.completed(found),
-                                listed -> listed.isEmpty()
-                                        ? Replies.answered(true)
-                                        : takeOver(link, source, listed.get()));
-                    }));
-        });
+    /// Why groups wait at this node.
+    public List<Trouble> troubles(Uuid link) {
+        forgetPast();
+        return refusals.entrySet().stream()
+                .filter(entry -> entry.getKey().link().equals(link))
+                .map(entry -> entry.getValue().trouble())
+                .limit(MAX_LISTED)
+                .toList();
     }
 
-    private boolean isCopiedBy(Link link, String name) {
+    /// Empty if the member reads nothing that the link copies.
+    private Optional<Rule> ruleOf(Link link, Collection<String> topics) {
+        var image = cluster.image();
+        var mirrors = topics.isEmpty()
+                ? MirroredTopic.of(image, link.id(), state -> state != MirrorState.RECEIVING)
+                : topics.stream()
+                        .flatMap(topic -> mirrorOf(link, topic).stream())
+                        .toList();
+        boolean isEnded = link.mode() == Link.Mode.ENDED;
+        // a topic that does not exist yet may become a mirror, or a view of one
+        boolean mayGetMirrors = !isEnded
+                && (topics.isEmpty()
+                        || topics.stream()
+                                .anyMatch(topic -> image.readableTopic(topic).isEmpty()));
+        if (mirrors.isEmpty() && !mayGetMirrors) return Optional.empty();
+        boolean isRenamed = !link.spec().prefix().isEmpty()
+                || mirrors.stream()
+                        .anyMatch(
+                                mirror -> !mirror.name().equals(mirror.origin().topic()));
+        if (isRenamed && link.mode() != Link.Mode.FORWARDING) return Optional.of(Rule.RENAMED);
+        var states = mirrors.stream().map(MirroredTopic::state).toList();
+        if (states.contains(MirrorState.FAILED_OVER)) return Optional.of(Rule.FAILED_OVER);
+        return Optional.of(
+                !mayGetMirrors && states.stream().allMatch(MirrorState::isDetached) ? Rule.PROMOTED : Rule.MOVING);
+    }
+
+    private Optional<MirroredTopic> mirrorOf(Link link, String name) {
         var image = cluster.image();
         return image.readableTopic(name)
                 .flatMap(topic -> MirroredTopic.find(image, image.sourceId(topic.id())))
-                .filter(mirror -> mirror.mirror().link().equals(link.id())
-                        && mirror.state().isCopying())
-                .isPresent();
+                .filter(mirror -> mirror.mirror().link().equals(link.id()));
     }
 
-    private static Promise<Reply<Optional<ListedGroup>>> find(SourceCluster source, String group) {
-        var coordinator = Replies.then(source.metadata(List.of()), _ -> source.coordinatorOf(group));
-        return Replies.map(
-                Replies.then(coordinator, node -> GroupRequests.list(source, node)),
-                groups -> groups.stream()
-                        .filter(listed -> listed.name().equals(group) && !listed.isShareGroup())
-                        .findFirst());
+    private Promise<Boolean> decide(Question question) {
+        var known = decisions.get(question);
+        if (known != null) return known;
+        if (decisions.size() >= MAX_DECISIONS) return Promise.completed(false);
+        forgetPast();
+        var waiter = new Waiter(question.link().id(), question.group());
+        var decision = Replies.then(
+                        belongsHere(question),
+                        isHere -> isHere
+                                ? Replies.answered(Optional.<Trouble>empty())
+                                : check(question, refusals.containsKey(waiter)))
+                .map(reply -> {
+                    cluster.loop().schedule(DECISION_NS, () -> decisions.remove(question));
+                    // otherwise the coordinator here does not answer, which would refuse the member too
+                    return reply instanceof Reply.Answered<Optional<Trouble>> obstacle
+                            && note(waiter, obstacle.value().orElse(null));
+                });
+        decisions.put(question, decision);
+        return decision;
     }
 
-    private Promise<Reply<Boolean>> takeOver(Link link, SourceCluster source, ListedGroup group) {
-        var mirrors = MirroredTopic.of(cluster.image(), link.id(), MirrorState::isCopying);
+    /// Completes with what the group waits for.
+    private Promise<Reply<Optional<Trouble>>> check(Question question, boolean hasWaited) {
+        var link = question.link();
+        long startNs = cluster.clock().monotonicNs();
+        var handover = Sources.use(sources.open(link, cluster.loop()), source -> {
+            var contact = source.metadata(List.of()).map(reply -> {
+                if (reply instanceof Reply.Failed)
+                    outages.merge(
+                            link.id(),
+                            new Outage(startNs, cluster.clock().monotonicNs()),
+                            (known, next) -> new Outage(known.firstNs(), next.lastNs()));
+                else outages.remove(link.id());
+                return reply;
+            });
+            return Replies.then(
+                    contact, _ -> new GroupHandover(cluster, source, link, question.group(), hasWaited).run());
+        });
+        return switch (question.rule()) {
+            case MOVING, PROMOTED ->
+                handover.flatMap(reply -> reply instanceof Reply.Failed<?> failure
+                        ? inDoubt(question, failure.reason())
+                        : Promise.completed(reply));
+            case FAILED_OVER -> ifPrompt(handover).map(Reply::of);
+            case RENAMED -> ifPrompt(handover).map(_ -> Reply.of(Optional.empty()));
+        };
+    }
+
+    /// Empty if the handover fails or takes too long.
+    private Promise<Optional<Trouble>> ifPrompt(Promise<Reply<Optional<Trouble>>> handover) {
+        var first = new Promise<Optional<Trouble>>();
+        Consumer<Optional<Trouble>> complete = obstacle -> {
+            if (!first.isDone()) first.complete(obstacle);
+        };
+        handover.thenAccept(reply -> complete.accept(
+                reply instanceof Reply.Answered<Optional<Trouble>> answer ? answer.value() : Optional.empty()));
+        cluster.loop().schedule(PATIENCE_NS, () -> complete.accept(Optional.empty()));
+        return first;
+    }
+
+    private Promise<Reply<Optional<Trouble>>> inDoubt(Question question, String failure) {
+        var link = question.link();
+        var outage = outages.get(link.id());
+        boolean isPromoted = question.rule() == Rule.PROMOTED;
+        if (isPromoted && outage != null && outage.lastNs() - outage.firstNs() >= SWITCHED_OFF_NS)
+            return Replies.answered(Optional.empty());
+        var trouble = new Trouble(
+                "group %s waits, because it may still run at the source: %s"
+                        .formatted(SourceText.excerpt(question.group()), failure),
+                "%sif the source is gone, type `millrace link %s %s`; %s"
+                        .formatted(
+                                outage == null ? "let the link's user describe the group there; " : "",
+                                link.mode() == Link.Mode.ENDED ? "delete" : "failover",
+                                link.name(),
+                                GroupHandover.exclusion(link, question.group())));
+        return Replies.map(hasCommitted(question), hasMoved -> hasMoved ? Optional.empty() : Optional.of(trouble));
+    }
+
+    /// With a prefix, a group that has committed here is at home in both clusters, also while the link forwards.
+    private Promise<Reply<Boolean>> belongsHere(Question question) {
+        boolean mayRunInBoth = question.rule() == Rule.MOVING
+                && !question.link().spec().prefix().isEmpty();
         return Replies.then(
-                GroupRequests.hasMembers(source, group),
-                hasMembers -> OffsetLimits.find(cluster, mirrors)
-                        .flatMap(limits ->
-                                Replies.then(GroupRequests.offsets(source, group, limits::covers, true), offsets -> {
-                                    if (hasMembers && !offsets.isEmpty())
-                                        return Replies.failed("it has members at the source");
-                                    return Replies.then(
-                                            limits.reach(offsets)
-                                                    ? Replies.answered(offsets)
-                                                    : withinLogs(source, offsets),
-                                            valid -> limits.reach(valid)
-                                                    ? OffsetWriter.commit(
-                                                            cluster,
-                                                            group.name(),
-                                                            limits.translate(valid),
-                                                            CommittedOffset.COPIED)
-                                                    : Replies.failed("the mirrors are behind its offsets"));
-                                })));
+                GroupRequests.hasMembers(cluster, question.group()),
+                runsHere -> !runsHere && mayRunInBoth ? hasCommitted(question) : Replies.answered(runsHere));
     }
 
-    /// A group may have an offset beyond the end of its partition, which no mirror would ever reach.
-    private static Promise<Reply<List<GroupOffset>>> withinLogs(SourceCluster source, List<GroupOffset> offsets) {
-        var ends = Replies.then(
-                source.metadata(offsets.stream()
-                        .map(offset -> offset.partition().topic())
-                        .distinct()
-                        .toList()),
-                metadata -> PartitionRequests.offsets(
-                        source,
-                        metadata.topics().values().stream()
-                                .flatMap(topic -> topic.partitions().stream())
-                                .toList(),
-                        PartitionRequests.LATEST));
+    /// Whether the group has offsets of its own in the mirrors.
+    private Promise<Reply<Boolean>> hasCommitted(Question question) {
         return Replies.map(
-                ends,
-                found -> offsets.stream()
-                        .map(offset -> offset.in(
-                                offset.partition().topic(), found.getOrDefault(offset.partition(), Long.MAX_VALUE)))
-                        .toList());
+                GroupRequests.offsets(cluster, question.group(), false),
+                local -> local.values().stream()
+                        .anyMatch(offset -> offset.isOwn()
+                                && mirrorOf(question.link(), offset.partition().topic())
+                                        .isPresent()));
+    }
+
+    /// Returns whether the group may start.
+    private boolean note(Waiter waiter, @Nullable Trouble obstacle) {
+        if (obstacle == null) refusals.remove(waiter);
+        else if (refusals.put(waiter, new Refusal(obstacle, cluster.clock().monotonicNs())) == null)
+            LOG.info("{}", obstacle.reason());
+        return obstacle == null;
+    }
+
+    private void forgetPast() {
+        var links = cluster.image().links();
+        long nowNs = cluster.clock().monotonicNs();
+        refusals.entrySet()
+                .removeIf(entry -> nowNs - entry.getValue().atNs() > WAITING_NS
+                        || links.find(entry.getKey().link())
+                                .filter(link -> link.spec()
+                                        .groups()
+                                        .matches(entry.getKey().group()))
+                                .isEmpty());
+        outages.values().removeIf(outage -> nowNs - outage.lastNs() > WAITING_NS);
     }
 }

@@ -57,18 +57,12 @@ public final class LinkSync {
 
     /// Copies the offsets in the topics that the source still has.
     public Promise<Reply<List<Trouble>>> copyOffsets(Link link, SourceSnapshot snapshot) {
-        var mirrors =
-                MirroredTopic.of(cluster.image(), link.id(), state -> state.isCopying() || state.isDetached()).stream()
-                        .filter(mirror ->
-                                snapshot.metadata().find(mirror.origin()).isPresent()
-                                        && !(mirror.state().isDetached() && snapshot.isReversed(mirror)))
-                        .toList();
-        return note(Part.OFFSETS, offsets.run(link, mirrors, false));
+        return note(Part.OFFSETS, offsets.run(link, snapshot));
     }
 
     /// Fails unless all offsets in these mirrors are stable, and copied.
     public Promise<Reply<List<Trouble>>> copyLastOffsets(Link link, List<MirroredTopic> mirrors) {
-        return note(Part.OFFSETS, offsets.run(link, mirrors, true));
+        return note(Part.OFFSETS, offsets.runLast(link, mirrors));
     }
 
     /// Tells a Millrace source that a link is deleted.

@@ -4,14 +4,18 @@ import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.LocalCluster;
 import io.millrace.link.query.ReplicaReport;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.MirrorPartition;
+import io.millrace.metadata.image.Link;
+import io.millrace.metadata.image.Links;
 import io.millrace.metadata.image.MirroredTopic;
+import io.millrace.metadata.image.Topic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +33,21 @@ public final class OffsetLimits {
 
     private final Map<PartitionId, Long> ends = new HashMap<>();
 
+    /// The mirrors of a link whose topics the source still has.
+    static List<MirroredTopic> followed(ClusterImage image, Link link, SourceSnapshot snapshot) {
+        return MirroredTopic.of(image, link.id(), state -> state.isCopying() || state.isDetached()).stream()
+                .filter(mirror -> snapshot.metadata().find(mirror.origin()).isPresent()
+                        && !(mirror.state().isDetached() && snapshot.isReversed(mirror)))
+                .toList();
+    }
+
+    /// Whether a link still writes this topic, or the topic of this view.
+    static boolean isMirror(ClusterImage image, String name) {
+        return image.readableTopic(name)
+                .filter(topic -> image.links().isReadOnly(image.sourceId(topic.id())))
+                .isPresent();
+    }
+
     /// Asks the leaders of the mirrors.
     static Promise<OffsetLimits> find(LocalCluster cluster, List<MirroredTopic> mirrors) {
         var copying =
@@ -38,19 +57,39 @@ public final class OffsetLimits {
             var leaders = replicas.leaders();
             for (var mirror : mirrors) {
                 limits.addTargets(
-                        cluster.image(), mirror, new Renaming(mirror.origin().topic(), mirror.name()));
+                        cluster.image(),
+                        mirror.id(),
+                        new Renaming(mirror.origin().topic(), mirror.name()));
                 for (var id : mirror.partitions())
-                    limits.addEnd(id, cluster.image().links().partition(id), leaders.get(id));
+                    limits.addEnd(id, cluster.image().links(), leaders.get(id));
             }
             return limits;
         });
+    }
+
+    /// For offsets in the mirrors of a source.
+    ///
+    /// @param topics of this cluster that have the same records, by the names of these mirrors
+    static Promise<OffsetLimits> ofTopics(LocalCluster cluster, Map<String, Topic> topics) {
+        return cluster.replicasOf(topics.values().stream().map(Topic::id).toList())
+                .map(replicas -> {
+                    var limits = new OffsetLimits();
+                    var image = cluster.image();
+                    topics.forEach(
+                            (there, topic) -> limits.addTargets(image, topic.id(), new Renaming(there, topic.name())));
+                    replicas.leaders().forEach((id, leader) -> {
+                        if (image.links().isReadOnly(id.topicId())) limits.addEnd(id, image.links(), leader);
+                        else limits.ends.put(id, leader.committedEnd());
+                    });
+                    return limits;
+                });
     }
 
     /// For the local offsets of topics that give up their records after the forks.
     public static OffsetLimits atForks(ClusterImage image, List<MirroredTopic> mirrors) {
         var limits = new OffsetLimits();
         for (var mirror : mirrors) {
-            limits.addTargets(image, mirror, new Renaming(mirror.name(), mirror.name()));
+            limits.addTargets(image, mirror.id(), new Renaming(mirror.name(), mirror.name()));
             for (var id : mirror.partitions()) {
                 var fork = image.links().partition(id).fork();
                 if (fork != null) limits.ends.put(id, fork.offset());
@@ -59,17 +98,29 @@ public final class OffsetLimits {
         return limits;
     }
 
-    private void addTargets(ClusterImage image, MirroredTopic mirror, Renaming renaming) {
-        targets.put(renaming.there(), new Target(mirror.name(), mirror.id()));
-        for (var view : image.viewsOf(mirror.id()))
-            targets.putIfAbsent(renaming.toSource(view.name()), new Target(view.name(), mirror.id()));
+    private void addTargets(ClusterImage image, Uuid topic, Renaming renaming) {
+        targets.put(renaming.there(), new Target(renaming.here(), topic));
+        for (var view : image.viewsOf(topic))
+            targets.putIfAbsent(renaming.toSource(view.name()), new Target(view.name(), topic));
     }
 
-    /// A leader that knows its lag has compared its log with the source's log.
-    private void addEnd(PartitionId id, MirrorPartition stored, @Nullable ReplicaReport leader) {
+    /// A leader that knows its lag has compared its log with the source's log. During a pause it compares nothing,
+    /// and its log counts as it is.
+    private void addEnd(PartitionId id, Links links, @Nullable ReplicaReport leader) {
+        var stored = links.partition(id);
         if (stored.stop() != null) return;
+        boolean isPaused = Optional.ofNullable(links.mirror(id.topicId()))
+                .flatMap(mirror -> links.find(mirror.link()))
+                .filter(Link::isPaused)
+                .isPresent();
         if (stored.fork() != null) ends.put(id, stored.fork().offset());
-        else if (leader != null && leader.lag() != null) ends.put(id, leader.committedEnd());
+        else if (leader != null && (leader.lag() != null || isPaused)) ends.put(id, leader.committedEnd());
+    }
+
+    /// The partition of this cluster for a partition of a topic that is covered.
+    TopicPartition localPartition(TopicPartition there) {
+        return new TopicPartition(
+                Objects.requireNonNull(targets.get(there.topic())).name(), there.partition());
     }
 
     public boolean covers(String sourceTopic) {
@@ -92,7 +143,7 @@ public final class OffsetLimits {
     boolean reach(List<GroupOffset> offsets) {
         return offsets.stream()
                 .allMatch(offset -> translate(offset)
-                        .filter(local -> local.offset() == offset.offset())
+                        .filter(local -> local.end() == offset.end())
                         .isPresent());
     }
 

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /// Copies the offsets of the groups of one link. That goes on after a cutover for the groups that have not moved
@@ -27,38 +28,69 @@ final class OffsetSync {
     private final LocalCluster cluster;
     private final SourceCluster source;
     private final ShareGroupSync shareGroups;
+    private final RegionOffsets regions;
 
     /// Whether each is a share group, for the groups that had offsets in the last round. A listing does not show
     /// which coordinators are missing in it.
     private final Map<String, Boolean> known = new TreeMap<>();
 
     /// Of the share groups at the source, by the partitions here.
-    private final Map<String, Map<TopicPartition, Long>> lastStartOffsets = new HashMap<>();
+    private final Map<String, Map<TopicPartition, GroupOffset>> lastStartOffsets = new HashMap<>();
 
     OffsetSync(LocalCluster cluster, SourceCluster source) {
         this.cluster = cluster;
         this.source = source;
         this.shareGroups = new ShareGroupSync(cluster, source);
+        this.regions = new RegionOffsets(cluster);
     }
 
     /// Completes with the troubles of single groups. A group or broker that fails holds up no other.
-    ///
-    /// @param isFinal whether to fail unless all offsets are stable and copied
-    Promise<Reply<List<Trouble>>> run(Link link, List<MirroredTopic> mirrors, boolean isFinal) {
-        if (mirrors.isEmpty() || link.spec().groups().included().isEmpty()) return Replies.answered(List.of());
-        return OffsetLimits.find(cluster, mirrors).flatMap(limits -> {
-            if (isFinal && !limits.areKnown(mirrors))
-                return Replies.failed("a partition has lost contact with the source");
-            var round = new Round(link, limits, isFinal, new TreeMap<>(known));
-            var listed = Replies.flatEach(
-                    source.nodes(),
-                    node -> Replies.then(GroupRequests.list(source, node), groups -> copyAll(round, groups)));
-            return Replies.then(listed, troubles -> Replies.map(copyUnlisted(round), _ -> troubles));
-        });
+    Promise<Reply<List<Trouble>>> run(Link link, SourceSnapshot snapshot) {
+        var mirrors = OffsetLimits.followed(cluster.image(), link, snapshot);
+        var shared = RegionOffsets.sharedTopics(cluster.image(), link, snapshot);
+        if ((mirrors.isEmpty() && shared.isEmpty())
+                || link.spec().groups().included().isEmpty()) return Replies.answered(List.of());
+        var kind = !shared.isEmpty() || RegionOffsets.isRegion(link, snapshot) ? Kind.BETWEEN_REGIONS : Kind.ONE_WAY;
+        return OffsetLimits.find(cluster, mirrors)
+                .flatMap(limits -> OffsetLimits.ofTopics(cluster, shared)
+                        .flatMap(returning -> run(new Round(link, limits, returning, kind, new TreeMap<>(known)))));
     }
 
-    /// @param unlisted the known groups that no broker has listed so far
-    private record Round(Link link, OffsetLimits limits, boolean isFinal, Map<String, Boolean> unlisted) {}
+    /// The same, but fails unless all offsets are stable and copied.
+    Promise<Reply<List<Trouble>>> runLast(Link link, List<MirroredTopic> mirrors) {
+        if (mirrors.isEmpty() || link.spec().groups().included().isEmpty()) return Replies.answered(List.of());
+        return OffsetLimits.find(cluster, mirrors)
+                .flatMap(limits -> limits.areKnown(mirrors)
+                        ? run(new Round(link, limits, new OffsetLimits(), Kind.FINAL, new TreeMap<>(known)))
+                        : Replies.failed("a partition has lost contact with the source"));
+    }
+
+    private enum Kind {
+        ONE_WAY,
+        BETWEEN_REGIONS,
+        FINAL
+    }
+
+    /// @param returning for the [RegionOffsets#sharedTopics]
+    /// @param unlisted  the known groups that no broker has listed so far
+    private record Round(
+            Link link, OffsetLimits limits, OffsetLimits returning, Kind kind, Map<String, Boolean> unlisted) {
+
+        boolean isFinal() {
+            return kind == Kind.FINAL;
+        }
+
+        boolean covers(String topic) {
+            return limits.covers(topic) || returning.covers(topic);
+        }
+    }
+
+    private Promise<Reply<List<Trouble>>> run(Round round) {
+        var listed = Replies.flatEach(
+                source.nodes(),
+                node -> Replies.then(GroupRequests.list(source, node), groups -> copyAll(round, groups)));
+        return Replies.then(listed, troubles -> Replies.map(copyUnlisted(round), _ -> troubles));
+    }
 
     private Promise<Reply<List<Trouble>>> copyAll(Round round, List<ListedGroup> groups) {
         groups.forEach(group -> round.unlisted().remove(group.name()));
@@ -77,18 +109,39 @@ final class OffsetSync {
     }
 
     private Promise<Reply<List<Trouble>>> copy(Round round, ListedGroup group) {
-        return Replies.then(GroupRequests.offsets(source, group, round.limits()::covers, round.isFinal()), offsets -> {
+        boolean isLast =
+                round.isFinal() || (group.isShareGroup() && round.link().mode() == Link.Mode.ENDED);
+        return Replies.then(GroupRequests.offsets(source, group, round::covers, isLast), offsets -> {
             if (offsets.isEmpty()) {
-                if (!round.isFinal()) forget(group.name());
-                return Replies.answered(List.of());
+                if (round.isFinal()) return Replies.answered(List.of());
+                forget(group.name());
+                return troubleWithoutOffsets(round.link(), group);
             }
             known.put(group.name(), group.isShareGroup());
-            var local = round.limits().translate(offsets);
-            var written = group.isShareGroup()
-                    ? shareGroups.copy(round.link(), group.name(), withoutSettled(group.name(), local))
-                    : OffsetWriter.commit(cluster, group.name(), local, CommittedOffset.COPIED);
-            return Replies.then(written, isCopied -> troubleOf(round, group, isCopied));
+            return Replies.then(write(round, group, offsets), isCopied -> troubleOf(round, group, isCopied));
         });
+    }
+
+    private Promise<Reply<Boolean>> write(Round round, ListedGroup group, List<GroupOffset> offsets) {
+        var name = group.name();
+        var mirrored = round.limits().translate(offsets);
+        var returning = round.returning().translate(offsets);
+        if (!group.isShareGroup())
+            return round.kind() == Kind.BETWEEN_REGIONS
+                    ? regions.commit(name, mirrored, returning)
+                    : OffsetWriter.commit(cluster, name, mirrored, CommittedOffset.COPIED);
+        // without a prefix, each region would overwrite the group's settings in the other
+        if (round.link().spec().prefix().isEmpty()
+                && offsets.stream()
+                        .noneMatch(offset ->
+                                round.limits().covers(offset.partition().topic()))) return Replies.answered(true);
+        return Replies.then(
+                regions.advanced(name, returning),
+                advanced -> shareGroups.copy(
+                        round.link(),
+                        name,
+                        Stream.concat(withoutSettled(name, mirrored).stream(), advanced.stream())
+                                .toList()));
     }
 
     /// After a cutover, a share group follows only while it advances at the source. So a reset here is not undone.
@@ -97,19 +150,41 @@ final class OffsetSync {
         var last = lastStartOffsets.computeIfAbsent(group, _ -> new HashMap<>());
         var wanted = new ArrayList<GroupOffset>();
         for (var offset : offsets) {
-            var before = last.put(offset.partition(), offset.offset());
-            boolean isMirror = image.readableTopic(offset.partition().topic())
-                    .filter(topic -> image.links().isReadOnly(image.sourceId(topic.id())))
-                    .isPresent();
-            if (isMirror || (before != null && before != offset.offset())) wanted.add(offset);
+            var before = last.put(offset.partition(), offset);
+            boolean isMirror = OffsetLimits.isMirror(image, offset.partition().topic());
+            if (isMirror || (before != null && hasChanged(before, offset))) wanted.add(offset);
         }
         return wanted;
+    }
+
+    private static boolean hasChanged(GroupOffset before, GroupOffset now) {
+        return before.state() == null || now.state() == null ? before.offset() != now.offset() : !before.equals(now);
     }
 
     private void forget(String group) {
         lastStartOffsets.remove(group);
         known.remove(group);
         shareGroups.forget(group);
+        regions.forget(group);
+    }
+
+    /// The gate cannot keep members from joining at the source later. A group with offsets in other topics is only a
+    /// namesake.
+    private Promise<Reply<List<Trouble>>> troubleWithoutOffsets(Link link, ListedGroup group) {
+        if (!link.spec().prefix().isEmpty()) return Replies.answered(List.of());
+        var runsTwice = Replies.then(
+                GroupRequests.offsets(source, group, _ -> true, false),
+                offsets -> !offsets.isEmpty()
+                        ? Replies.answered(false)
+                        : Replies.then(
+                                GroupRequests.hasMembers(source, group),
+                                runsThere -> runsThere
+                                        ? GroupRequests.hasMembers(cluster, group.name())
+                                        : Replies.answered(false)));
+        var trouble = new Trouble(
+                "group " + SourceText.excerpt(group.name()) + " has members in both clusters",
+                "stop them in one; " + GroupHandover.exclusion(link, group.name()));
+        return Replies.map(runsTwice, isTwice -> isTwice ? List.of(trouble) : List.of());
     }
 
     /// With a prefix, groups of the same name normally run in both clusters.

@@ -7,6 +7,7 @@ import io.millrace.link.cluster.Replies;
 import io.millrace.link.connection.Call;
 import io.millrace.link.connection.Reply;
 import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.ShareStateField;
 import io.millrace.wire.SkippedEndField;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ public final class OffsetWriter {
 
     private OffsetWriter() {}
 
-    /// @param mark [CommittedOffset#COPIED] or [CommittedOffset#HANDED_TO_LINK]
+    /// @param mark [CommittedOffset#COPIED], [CommittedOffset#MOVED_ON] or [CommittedOffset#HANDED_TO_LINK]
     public static Promise<Reply<Boolean>> commit(
             LocalCluster cluster, String group, List<GroupOffset> offsets, int mark) {
         return write(cluster, group, offsets, (node, some) -> {
@@ -62,7 +63,8 @@ public final class OffsetWriter {
         });
     }
 
-    /// Has no effect while the share group has members.
+    /// Has no effect while the share group has members. An offset with a state is added to the stored state,
+    /// and any other offset replaces that.
     public static Promise<Reply<Boolean>> setStartOffsets(
             LocalCluster cluster, String group, List<GroupOffset> offsets) {
         return write(cluster, group, offsets, (node, some) -> {
@@ -72,12 +74,7 @@ public final class OffsetWriter {
                             .add(new AlterShareGroupOffsetsRequestTopic()
                                     .setTopicName(topic)
                                     .setPartitions(ofTopic.stream()
-                                            .map(offset -> SkippedEndField.with(
-                                                            offset.skippedEnd(),
-                                                            new AlterShareGroupOffsetsRequestPartition())
-                                                    .setPartitionIndex(
-                                                            offset.partition().partition())
-                                                    .setStartOffset(offset.offset()))
+                                            .map(OffsetWriter::startOffset)
                                             .toList())));
             return Replies.map(
                     cluster.send(
@@ -95,6 +92,13 @@ public final class OffsetWriter {
                                             .map(partition -> partition.errorCode()))
                             .toList());
         });
+    }
+
+    private static AlterShareGroupOffsetsRequestPartition startOffset(GroupOffset offset) {
+        var partition = new AlterShareGroupOffsetsRequestPartition()
+                .setPartitionIndex(offset.partition().partition())
+                .setStartOffset(offset.offset());
+        return ShareStateField.with(offset.state(), SkippedEndField.with(offset.skippedEnd(), partition));
     }
 
     private static Promise<Reply<Boolean>> write(

@@ -2,6 +2,9 @@ package io.millrace.link.sync;
 
 import io.millrace.config.ConfigSource;
 import io.millrace.config.SettingRegistry;
+import io.millrace.coordinator.sharestate.OffsetSet;
+import io.millrace.coordinator.sharestate.Progress;
+import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.link.cluster.GroupOffset;
 import io.millrace.link.cluster.GroupRequests;
 import io.millrace.link.cluster.LocalCluster;
@@ -9,6 +12,7 @@ import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.Reply;
 import io.millrace.metadata.controller.ConfigCommand;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.TopicNameRules;
@@ -18,9 +22,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
-/// Copies the start offsets and the settings of share groups. Records after the start offset are delivered again
-/// here, even if the group has finished them at the source.
+/// Copies the settings of share groups, their start offsets, and the states of later records if the source has
+/// told them.
 ///
 /// Invariant: a start offset goes back only if it is the offset that this node has copied last. So a group that
 /// has moved keeps its progress.
@@ -54,13 +59,24 @@ final class ShareGroupSync {
         for (var offset : offsets) {
             long start = starts.getOrDefault(offset.partition(), -1L);
             if (offset.offset() == start) last.put(offset.partition(), start);
-            else if (offset.offset() > start || last.getOrDefault(offset.partition(), -1L) == start)
-                changed.add(offset);
+            var addition = offset.with(stateOf(offset));
+            if (offset.offset() < start && last.getOrDefault(offset.partition(), -1L) == start)
+                changed.add(offset.with(null));
+            else if (addition.end() > start) changed.add(addition);
         }
         return Replies.map(OffsetWriter.setStartOffsets(cluster, group, changed), isWritten -> {
             if (isWritten) changed.forEach(offset -> last.put(offset.partition(), offset.offset()));
             return isWritten;
         });
+    }
+
+    /// A start offset alone is sent as a state too, so that it takes back nothing that the gate has just copied. Null
+    /// while some nodes would ignore a state.
+    private @Nullable ShareState stateOf(GroupOffset offset) {
+        if (!cluster.image().level().includes(ClusterLevel.COMPLETE_CUTOVERS)) return null;
+        if (offset.state() != null) return offset.state();
+        var progress = new Progress(OffsetSet.EMPTY, Math.min(offset.skippedEnd(), offset.offset()));
+        return new ShareState(0, 0, offset.offset(), 0, List.of(), progress);
     }
 
     /// With a prefix, the group may run in both clusters, so only the settings that it lacks here are copied. A

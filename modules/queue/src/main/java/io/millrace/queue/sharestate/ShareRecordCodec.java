@@ -68,6 +68,24 @@ final class ShareRecordCodec {
         return Optional.of(type == SNAPSHOT_KEY ? snapshot(partition, fields) : update(partition, fields));
     }
 
+    /// A state without its epochs, which mean nothing in another cluster.
+    static ByteBuffer encodeState(ShareState state) {
+        return batchesAndTags(
+                new KafkaFieldWriter().int64(state.startOffset()),
+                state.batches(),
+                state.completeCount(),
+                state.progress());
+    }
+
+    /// @throws IllegalArgumentException if the bytes are malformed
+    static ShareState decodeState(ByteBuffer bytes) {
+        var in = new KafkaFieldReader(bytes);
+        long startOffset = in.int64();
+        var batches = batches(in);
+        var tags = in.tags();
+        return new ShareState(0, 0, startOffset, completeCount(tags), batches, progress(tags));
+    }
+
     private static ByteBuffer key(int type, SharePartition partition) {
         return new KafkaFieldWriter()
                 .int16(type)

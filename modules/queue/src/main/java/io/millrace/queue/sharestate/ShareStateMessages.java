@@ -64,11 +64,14 @@ final class ShareStateMessages {
                         batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount(), batch))
                 .toList();
         var progress = ProgressFields.progress(ProgressFields.in(result));
-        long complete = progress.finished().count(0, Long.MAX_VALUE);
-        for (var batch : batches)
-            if (batch.state().isFinal()) complete += batch.offsets().count();
-        int count = (int) Math.min(Integer.MAX_VALUE, complete);
-        return new ShareState(result.stateEpoch(), leaderEpoch, result.startOffset(), count, batches, progress);
+        return new ShareState(
+                        result.stateEpoch(),
+                        leaderEpoch,
+                        result.startOffset(),
+                        ShareState.UNKNOWN_COUNT,
+                        batches,
+                        progress)
+                .counted();
     }
 
     /// @param tags the batch with its tagged fields

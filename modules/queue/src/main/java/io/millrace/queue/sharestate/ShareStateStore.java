@@ -84,6 +84,18 @@ public interface ShareStateStore {
     /// partition.
     Promise<Map<SharePartition, SummaryResult>> summaries(Shard caller, Collection<SharePartition> partitions);
 
+    /// Reads the whole state in the epoch of its last leader, so it fences nobody.
+    default Promise<ReadResult> inspect(Shard caller, SharePartition partition) {
+        return summaries(caller, List.of(partition)).flatMap(results -> {
+            if (!(results.get(partition) instanceof SummaryResult.Found found))
+                return Promise.completed(new ReadResult.Refused(Errors.COORDINATOR_NOT_AVAILABLE));
+            return found.startOffset() == ShareState.UNKNOWN_OFFSET
+                    ? Promise.completed(new ReadResult.Found(
+                            ShareState.initial(found.epoch(), found.leaderEpoch(), found.startOffset())))
+                    : read(caller, partition, found.leaderEpoch());
+        });
+    }
+
     /// Sets the start offset of a group without members, and forgets the state of all records.
     Promise<Errors> reset(Shard caller, SharePartition partition, long startOffset);
 

@@ -2,6 +2,7 @@ package io.millrace.sim.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.sim.client.SiteMember;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.Uuid;
@@ -10,28 +11,75 @@ import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatc
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The copied start offset of a share group whose member works at the source.
+/// The copied state of a share group whose member works at the source.
 class ShareGroupCopyTest {
 
     private final TestSites sites = new TestSites(1);
     private final TestSite source = sites.start(1);
     private final TestSite mirror = sites.start(1);
+    private final TestLink link = new TestLink(sites, source, mirror);
+    private TestSite site = source;
     private int sessionEpoch;
 
-    @Test
-    void acknowledgementsOutOfOrderNeitherStallTheCopyNorSkipARecord() {
+    @BeforeEach
+    void acquireThreeRecords() {
         source.createTopic("t", 1);
         source.write("t", 0, "a", "b", "c");
         sites.ok(source.client.setShareStart("q", "t", 0, 0));
-        new TestLink(sites, source, mirror).create();
-        sites.until(
-                () -> fetch(List.of()),
-                response -> response.responses().stream()
-                        .anyMatch(topic ->
-                                !topic.partitions().getFirst().acquiredRecords().isEmpty()));
+        link.create();
+        assertEquals(List.of("0-2 x1"), acquire());
+    }
 
+    @Test
+    void aPromotionMovesFinishedRecordsAndDeliveryCounts() {
+        finishAllButTheFirst();
+        link.promote();
+        source.killAll();
+        moveToMirror();
+        assertEquals(List.of("0-0 x2"), acquire());
+    }
+
+    @Test
+    void aGroupThatMovesBeforeThePromotionTakesItsStateAlongAndKeepsItsProgress() {
+        finishAllButTheFirst();
+        var member = mirror.join(SiteMember.Kind.SHARE, "q", "t");
+        moveToMirror();
+        assertEquals(List.of("0-0 x2"), acquire());
+        acknowledge(0, 0, AcknowledgeType.RELEASE);
+        sites.await(member.leave());
+
+        link.promote();
+        moveToMirror();
+        assertEquals(List.of("0-0 x3"), acquire());
+    }
+
+    @Test
+    void whatIsFinishedAtTheSourceAfterThePromotionFollows() {
+        link.promote();
+        finishAllButTheFirst();
+        sites.runFor(3_000);
+        moveToMirror();
+        assertEquals(List.of("0-0 x2"), acquire());
+    }
+
+    @Test
+    void recordsThatAFailoverHasLeftBehindDoNotFinishTheirSuccessors() {
+        link.failOver();
+        sites.runFor(2_000);
+        source.write("t", 0, "left behind");
+        mirror.write("t", 0, "new");
+        assertEquals(List.of("3-3 x1"), acquire());
+        accept(1, 3);
+        sites.runFor(3_000);
+        moveToMirror();
+        assertEquals(List.of("0-0 x1", "3-3 x1"), acquire());
+    }
+
+    @Test
+    void acknowledgementsOutOfOrderNeitherStallTheCopyNorSkipARecord() {
         accept(1, 2);
         sites.runFor(3_000);
         assertEquals(0, copiedStart());
@@ -44,24 +92,49 @@ class ShareGroupCopyTest {
         return sites.ok(mirror.client.shareStart("q", "t", 0));
     }
 
+    private void moveToMirror() {
+        site = mirror;
+        sessionEpoch = 0;
+    }
+
+    /// As `first-last xdeliveries`.
+    private List<String> acquire() {
+        return sites.until(
+                () -> fetch(List.of()).responses().stream()
+                        .flatMap(topic -> topic.partitions().getFirst().acquiredRecords().stream())
+                        .map(records -> "%d-%d x%d"
+                                .formatted(records.firstOffset(), records.lastOffset(), records.deliveryCount()))
+                        .toList(),
+                acquired -> !acquired.isEmpty());
+    }
+
+    private void finishAllButTheFirst() {
+        accept(1, 2);
+        acknowledge(0, 0, AcknowledgeType.RELEASE);
+    }
+
     private void accept(long first, long last) {
+        acknowledge(first, last, AcknowledgeType.ACCEPT);
+    }
+
+    private void acknowledge(long first, long last, AcknowledgeType type) {
         fetch(List.of(new AcknowledgementBatch()
                 .setFirstOffset(first)
                 .setLastOffset(last)
-                .setAcknowledgeTypes(List.of(AcknowledgeType.ACCEPT.id))));
+                .setAcknowledgeTypes(List.of(type.id))));
     }
 
     private ShareFetchResponseData fetch(List<AcknowledgementBatch> acknowledgements) {
         var topic = new FetchTopic()
-                .setTopicId(source.site.image().topic("t").orElseThrow().id());
+                .setTopicId(site.site.image().topic("t").orElseThrow().id());
         topic.partitions().add(new FetchPartition().setAcknowledgementBatches(acknowledgements));
         var request = new ShareFetchRequestData()
                 .setGroupId("q")
                 .setMemberId(new Uuid(1, 2).toString())
                 .setShareSessionEpoch(sessionEpoch++)
-                .setMaxRecords(3)
+                .setMaxRecords(acknowledgements.isEmpty() ? 3 : 0)
                 .setBatchSize(3);
         request.topics().add(topic);
-        return source.send(1, request, 1);
+        return site.send(1, request, 1);
     }
 }

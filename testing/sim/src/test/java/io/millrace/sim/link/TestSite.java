@@ -14,6 +14,7 @@ import io.millrace.sim.client.PartitionContents;
 import io.millrace.sim.client.ProducerSession;
 import io.millrace.sim.client.SiteAdmin;
 import io.millrace.sim.client.SiteClient;
+import io.millrace.sim.client.SiteMember;
 import io.millrace.sim.cluster.Site;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -136,6 +137,18 @@ final class TestSite {
     /// -1 if there is none.
     long committed(String group, String topic, int partition) {
         return sites.ok(client.committed(group, topic, partition));
+    }
+
+    /// A member that gives up each request after some seconds.
+    SiteMember member(SiteMember.Kind kind, String group, String topic) {
+        return new SiteMember(new SiteClient(site, 4_000), kind, group, topic);
+    }
+
+    /// Waits until a new member is in its group.
+    SiteMember join(SiteMember.Kind kind, String group, String topic) {
+        var member = member(kind, group, topic);
+        sites.untilEquals(Errors.NONE, () -> sites.await(member.join()));
+        return member;
     }
 
     /// Sends any request once.

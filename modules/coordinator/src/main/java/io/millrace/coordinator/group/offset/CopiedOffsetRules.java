@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Decides the commits with which a link copies the offsets of a group. The group may have members meanwhile,
 /// which read other topics.
 ///
-/// Invariant: a copied offset never replaces an offset that was committed in this cluster.
+/// Invariant: a copied offset never replaces an offset that was committed in this cluster, unless the commit
+/// says so.
 public final class CopiedOffsetRules {
 
     /// The result for a partition that keeps its own offset.
@@ -55,13 +56,19 @@ public final class CopiedOffsetRules {
                     nowMs,
                     -1,
                     copy.topicId());
-            boolean isKept = group != null && copy.leaderEpoch() == CommittedOffset.COPIED && hasOwnOffset(group, copy);
+            boolean isKept = group != null && hasOwnOffset(group, copy) && !replacesOwn(group, copy);
             if (!isKept
                     && (group == null || !isCurrent(group.offsets().committed(copy.topic(), copy.partition()), offset)))
                 records.add(new OffsetCommitted(commit.group(), copy.topic(), copy.partition(), offset));
             codes.add(new PartitionCode(copy.topic(), copy.partition(), isKept ? KEPT : Errors.NONE));
         }
         return new Decision<>(records, List.of(new Effect.Reply<>(commit.token(), new GroupResponse.Committed(codes))));
+    }
+
+    private static boolean replacesOwn(Group group, OffsetToCommit copy) {
+        if (copy.leaderEpoch() != CommittedOffset.MOVED_ON) return copy.leaderEpoch() == CommittedOffset.HANDED_TO_LINK;
+        return (group.isEmpty() || !group.isSubscribedTo(copy.topic()))
+                && !group.offsets().isPending(copy.topic(), copy.partition());
     }
 
     private static boolean hasOwnOffset(Group group, OffsetToCommit copy) {

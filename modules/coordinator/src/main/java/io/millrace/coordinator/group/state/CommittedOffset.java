@@ -20,6 +20,10 @@ public record CommittedOffset(
     /// In a commit: stored as [#COPIED], but replaces any offset. For a topic that becomes a mirror.
     public static final int HANDED_TO_LINK = -3;
 
+    /// In a commit: stored as [#COPIED], but replaces any offset in a topic that no member reads. For a group that
+    /// has gone on in another region.
+    public static final int MOVED_ON = -4;
+
     /// The same offset, committed at another time. An expiration time keeps its distance.
     public CommittedOffset committedAt(long timeMs) {
         long newExpireTimeMs = expireTimeMs < 0 ? expireTimeMs : Math.max(0, expireTimeMs + timeMs - commitTimeMs);

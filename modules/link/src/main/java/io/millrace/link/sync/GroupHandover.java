@@ -1,0 +1,145 @@
+package io.millrace.link.sync;
+
+import io.millrace.coordinator.group.state.CommittedOffset;
+import io.millrace.link.cluster.GroupOffset;
+import io.millrace.link.cluster.GroupRequests;
+import io.millrace.link.cluster.GroupRequests.ListedGroup;
+import io.millrace.link.cluster.LocalCluster;
+import io.millrace.link.cluster.PartitionRequests;
+import io.millrace.link.cluster.Replies;
+import io.millrace.link.cluster.SourceCluster;
+import io.millrace.link.connection.Reply;
+import io.millrace.link.connection.SourceText;
+import io.millrace.metadata.image.Link;
+import io.millrace.model.Promise;
+import io.millrace.model.link.Trouble;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/// One attempt to take a group over from the source of a link, for the [GroupGate].
+///
+/// @param hasWaited whether members were refused a moment ago
+record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, String name, boolean hasWaited) {
+
+    /// Copies the last offsets of the group, or completes with what it waits for. Fails if that is unknown.
+    Promise<Reply<Optional<Trouble>>> run() {
+        return Replies.then(
+                GroupRequests.find(source, name),
+                found -> found.isEmpty()
+                        ? Replies.answered(Optional.empty())
+                        : Replies.then(
+                                GroupRequests.hasMembers(source, found.get()),
+                                hasMembers -> hasMembers
+                                        ? waitsFor("its members at the source", "stop them; " + exclusion(link, name))
+                                        : Replies.then(
+                                                SourceSnapshot.take(source, link, cluster.image()),
+                                                snapshot -> copy(found.get(), snapshot))));
+    }
+
+    /// The remedy for a group that only has the name of a group at the source. `link alter` replaces the whole list.
+    static String exclusion(Link link, String group) {
+        var excluded = Stream.concat(link.spec().groups().excluded().stream(), Stream.of(SourceText.excerpt(group)));
+        return "if the group here is another application, type `millrace link alter %s --exclude-groups '%s'`"
+                .formatted(link.name(), excluded.collect(Collectors.joining("' '")));
+    }
+
+    private Promise<Reply<Optional<Trouble>>> copy(ListedGroup group, SourceSnapshot snapshot) {
+        var image = cluster.image();
+        var plan = new TopicPlan(link, snapshot, image);
+        var planned = Stream.concat(
+                        plan.topics().stream().map(topic -> topic.origin().topic()),
+                        plan.views().stream().map(TopicPlan.CopiedView::sourceName))
+                .collect(Collectors.toSet());
+        var mirrored = OffsetLimits.find(cluster, OffsetLimits.followed(image, link, snapshot));
+        return Replies.then(
+                copyReturning(group, snapshot),
+                _ -> mirrored.flatMap(limits -> Replies.then(
+                        GroupRequests.offsets(
+                                source, group, topic -> limits.covers(topic) || planned.contains(topic), true),
+                        offsets -> offsets.stream()
+                                        .allMatch(offset ->
+                                                limits.covers(offset.partition().topic()))
+                                ? copy(group, limits, offsets)
+                                : waitsForMirrors())));
+    }
+
+    /// Only [RegionOffsets] replaces local commits, since that needs their history.
+    private Promise<Reply<Boolean>> copyReturning(ListedGroup group, SourceSnapshot snapshot) {
+        var shared = RegionOffsets.sharedTopics(cluster.image(), link, snapshot);
+        if (shared.isEmpty() || group.isShareGroup()) return Replies.answered(true);
+        return OffsetLimits.ofTopics(cluster, shared)
+                .flatMap(limits -> Replies.then(
+                        GroupRequests.offsets(source, group, limits::covers, true),
+                        offsets -> write(
+                                group,
+                                limits.translate(offsets).stream()
+                                        .filter(GroupOffset::isOwn)
+                                        .toList())));
+    }
+
+    /// A detached mirror gets no more records, so nobody waits for it.
+    private Promise<Reply<Optional<Trouble>>> copy(ListedGroup group, OffsetLimits limits, List<GroupOffset> offsets) {
+        return Replies.then(GroupRequests.offsets(cluster, name, group.isShareGroup()), local -> {
+            var needed = offsets.stream()
+                    .filter(offset -> {
+                        var partition = limits.localPartition(offset.partition());
+                        var here = local.get(partition);
+                        return isMirror(partition) && (here == null || (!here.isOwn() && here.offset() < offset.end()));
+                    })
+                    .toList();
+            return Replies.then(
+                    limits.reach(needed) ? Replies.answered(needed) : withinLogs(needed),
+                    valid -> Replies.then(
+                            write(group, limits.translate(offsets)),
+                            _ -> limits.reach(valid) ? Replies.answered(Optional.empty()) : waitsForMirrors()));
+        });
+    }
+
+    /// After a cutover, a share group that has not waited may have been reset here, which must stay.
+    private Promise<Reply<Boolean>> write(ListedGroup group, List<GroupOffset> offsets) {
+        if (!group.isShareGroup()) return OffsetWriter.commit(cluster, name, offsets, CommittedOffset.COPIED);
+        var wanted = offsets.stream()
+                .filter(offset -> hasWaited || isMirror(offset.partition()))
+                .toList();
+        return wanted.isEmpty() ? Replies.answered(true) : new ShareGroupSync(cluster, source).copy(link, name, wanted);
+    }
+
+    private boolean isMirror(TopicPartition partition) {
+        return OffsetLimits.isMirror(cluster.image(), partition.topic());
+    }
+
+    private Promise<Reply<Optional<Trouble>>> waitsForMirrors() {
+        return waitsFor(
+                "the mirrors to reach its offsets",
+                link.isPaused() ? "type `millrace link resume " + link.name() + "`" : "");
+    }
+
+    private Promise<Reply<Optional<Trouble>>> waitsFor(String what, String remedy) {
+        return Replies.answered(
+                Optional.of(new Trouble("group " + SourceText.excerpt(name) + " waits for " + what, remedy)));
+    }
+
+    /// A group may have an offset beyond the end of its partition, which no mirror would ever reach.
+    private Promise<Reply<List<GroupOffset>>> withinLogs(List<GroupOffset> offsets) {
+        var ends = Replies.then(
+                source.metadata(offsets.stream()
+                        .map(offset -> offset.partition().topic())
+                        .distinct()
+                        .toList()),
+                metadata -> PartitionRequests.offsets(
+                        source,
+                        metadata.topics().values().stream()
+                                .flatMap(topic -> topic.partitions().stream())
+                                .toList(),
+                        PartitionRequests.LATEST));
+        return Replies.map(
+                ends,
+                found -> offsets.stream()
+                        .map(offset -> offset.in(
+                                offset.partition().topic(), found.getOrDefault(offset.partition(), Long.MAX_VALUE)))
+                        .toList());
+    }
+}

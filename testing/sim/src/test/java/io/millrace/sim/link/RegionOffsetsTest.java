@@ -1,0 +1,95 @@
+package io.millrace.sim.link;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.millrace.model.link.LinkRequest;
+import io.millrace.sim.client.SiteMember.Kind;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The offsets of a group that reads topic `t` of region a, there or as `a.t` in another region.
+class RegionOffsetsTest {
+
+    private final TestSites sites = new TestSites(1);
+    private final TestSite a = sites.start(1);
+    private final TestSite b = sites.start(1);
+
+    @BeforeEach
+    void linkBothWays() {
+        a.createTopic("t", 1);
+        a.write("t", 0, "0 1 2 3 4 5 6 7 8".split(" ", -1));
+        a.link("b", b, "b.");
+        b.link("a", a, "a.");
+        sites.runFor(5_000);
+    }
+
+    @Test
+    void theLastCommitHoldsInBothRegionsAlsoIfItIsAReset() {
+        var random = new SplittableRandom(1);
+        for (int step = 0; step < 16; step++) {
+            long offset = random.nextInt(10);
+            if (random.nextBoolean()) a.commit("g", "t", 0, offset);
+            else b.commit("g", "a.t", 0, offset);
+            assertOffsets(offset, offset);
+        }
+    }
+
+    @Test
+    void aRegionThatComesBackDoesNotRewindTheGroup() {
+        a.commit("g", "t", 0, 2);
+        assertOffsets(2, 2);
+        a.commit("g", "t", 0, 3);
+        a.killAll();
+        b.commit("g", "a.t", 0, 7);
+        a.restart();
+        sites.runFor(10_000);
+        assertOffsets(7, 7);
+    }
+
+    @Test
+    void membersKeepTheirOffsetsWhileTheyRun() {
+        a.commit("g", "t", 0, 2);
+        var member = a.join(Kind.CONSUMER, "g", "t");
+        b.commit("g", "a.t", 0, 7);
+        assertOffsets(2, 7);
+        sites.await(member.leave());
+        assertOffsets(7, 7);
+    }
+
+    @Test
+    void aGroupThatMovesAtOnceHasItsLastOffsets() {
+        a.run(new LinkRequest.Pause("b"));
+        b.commit("g", "a.t", 0, 7);
+        a.join(Kind.CONSUMER, "g", "b.t");
+        assertEquals(7, a.committed("g", "t", 0));
+    }
+
+    @Test
+    void aGroupMovesBetweenTwoMirrorsOfAThirdRegion() {
+        var c = sites.start(1);
+        c.link("a", a, "a.");
+        c.link("b", b, "b.");
+        sites.runFor(5_000);
+        c.commit("g", "a.t", 0, 2);
+        b.commit("g", "a.t", 0, 7);
+        sites.untilEquals(7L, () -> c.committed("g", "a.t", 0));
+    }
+
+    @Test
+    void theProgressOfAShareGroupFlowsBackAndAResetAtTheOriginStays() {
+        sites.ok(b.client.setShareStart("q", "a.t", 0, 7));
+        sites.runFor(5_000);
+        assertEquals(7L, sites.ok(a.client.shareStart("q", "t", 0)));
+        sites.ok(a.client.setShareStart("q", "t", 0, 1));
+        sites.runFor(5_000);
+        assertEquals(1L, sites.ok(a.client.shareStart("q", "t", 0)));
+        assertEquals(1L, sites.ok(b.client.shareStart("q", "a.t", 0)));
+    }
+
+    private void assertOffsets(long atOrigin, long inMirror) {
+        sites.runFor(3_000);
+        assertEquals(List.of(atOrigin, inMirror), List.of(a.committed("g", "t", 0), b.committed("g", "a.t", 0)));
+    }
+}
