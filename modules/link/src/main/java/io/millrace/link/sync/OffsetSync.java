@@ -172,15 +172,14 @@ final class OffsetSync {
     /// namesake.
     private Promise<Reply<List<Trouble>>> troubleWithoutOffsets(Link link, ListedGroup group) {
         if (!link.spec().prefix().isEmpty()) return Replies.answered(List.of());
+        var runsThere = Replies.then(
+                GroupRequests.hasMembers(source, group),
+                hasMembers -> hasMembers
+                        ? Replies.map(GroupRequests.offsets(source, group, _ -> true, false), List::isEmpty)
+                        : Replies.answered(false));
         var runsTwice = Replies.then(
-                GroupRequests.offsets(source, group, _ -> true, false),
-                offsets -> !offsets.isEmpty()
-                        ? Replies.answered(false)
-                        : Replies.then(
-                                GroupRequests.hasMembers(source, group),
-                                runsThere -> runsThere
-                                        ? GroupRequests.hasMembers(cluster, group.name())
-                                        : Replies.answered(false)));
+                runsThere,
+                isThere -> isThere ? GroupRequests.hasMembers(cluster, group.name()) : Replies.answered(false));
         var trouble = new Trouble(
                 "group " + SourceText.excerpt(group.name()) + " has members in both clusters",
                 "stop them in one; " + GroupHandover.exclusion(link, group.name()));

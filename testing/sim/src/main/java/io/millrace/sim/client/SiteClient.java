@@ -69,12 +69,17 @@ public final class SiteClient {
 
     /// A batch with a record for each text: `key=value`, `key=` for a tombstone, or `value` without a key.
     public BatchBuilder batch(String... records) {
+        return batchAt(kafka.wallMs(), records);
+    }
+
+    /// The same with an event time.
+    public BatchBuilder batchAt(long timestampMs, String... records) {
         var batch = new BatchBuilder();
         for (var text : records) {
             int separator = text.indexOf('=');
             var value = text.substring(separator + 1);
             batch.add(LogRecord.of(
-                    kafka.wallMs(),
+                    timestampMs,
                     separator < 0 ? null : UTF_8.encode(text.substring(0, separator)),
                     value.isEmpty() ? null : UTF_8.encode(value)));
         }

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -146,6 +147,13 @@ public final class Site {
     /// Whether all nodes serve clients.
     public boolean isReady() {
         return nodes.stream().allMatch(node -> isReady(node.id()));
+    }
+
+    /// Whether all nodes serve clients, and their metadata meets a condition.
+    public boolean knowsEverywhere(Predicate<ClusterImage> condition) {
+        return nodes.stream()
+                .map(ClusterNode::runningProcess)
+                .allMatch(process -> process != null && process.isReady() && condition.test(process.image()));
     }
 
     /// The newest image of any running node.

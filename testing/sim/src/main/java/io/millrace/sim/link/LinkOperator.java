@@ -2,6 +2,7 @@ package io.millrace.sim.link;
 
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirrorPartition.Stop;
+import io.millrace.metadata.image.Topic;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkSpec;
@@ -13,8 +14,10 @@ import io.millrace.sim.client.Outcome;
 import io.millrace.sim.client.SiteAdmin;
 import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.link.LinkRunSpec.Feature;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,15 +38,32 @@ final class LinkOperator {
         clients = run.newClients(PATIENCE_MS);
     }
 
-    void create() {
-        var spec = LinkSpec.of(
+    void create(long startMs) {
+        var topics = NamePatterns.of(
+                LinkRunSpec.EVENTS, LinkRunSpec.TABLE, LinkRunSpec.VIEW, FinalChecks.RECREATED, LateTopics.PATTERN);
+        var spec = new LinkSpec(
                 run.primary().site.bootstrap(),
-                NamePatterns.of(LinkRunSpec.EVENTS, LinkRunSpec.TABLE, LinkRunSpec.VIEW, FinalChecks.RECREATED),
-                "");
+                topics,
+                "",
+                NamePatterns.ALL,
+                true,
+                false,
+                startMs,
+                LinkSpec.UNLIMITED,
+                new TreeMap<>());
         repeatUntil(
                 new LinkRequest.Create(name, spec, SourceConfig.NONE, false),
                 () -> link(run.standby()).isPresent());
         await("K9", () -> "the mirrors exist", () -> run.standby().areMirrors(MirrorState::isCopying));
+    }
+
+    /// A colleague pauses the link at any step. The next wait resumes it.
+    void startPauses() {
+        var colleague = run.newClients(1_000);
+        run.repeat(
+                random.split(),
+                12_000,
+                () -> new SiteAdmin(colleague.apply(run.standby())).link(new LinkRequest.Pause(name)));
     }
 
     /// Lets the link copy for a while.
@@ -109,7 +129,13 @@ final class LinkOperator {
                 new LinkRequest.Reverse(
                         name, run.primary().site.bootstrap(), SourceConfig.NONE, NamePatterns.ALL, false),
                 () -> run.standby().areMirrors(state -> !state.isDetached()));
-        await("K9", () -> "the reversal", () -> run.standby().areMirrors(MirrorState::isCopying));
+        await(
+                "K9",
+                () -> "the reversal",
+                () -> run.standby().areMirrors(MirrorState::isCopying)
+                        && run.standby()
+                                .mirrors()
+                                .noneMatch(mirror -> mirror.state().isRewinding()));
     }
 
     LinkStatus status() {
@@ -139,8 +165,8 @@ final class LinkOperator {
     private boolean isWritable() {
         var region = run.standby();
         return region.areMirrors(MirrorState::isDetached)
-                && region.partitions().stream()
-                        .allMatch(partition -> region.mirrorState(partition).isComplete());
+                && region.mirrors()
+                        .allMatch(mirror -> !mirror.state().isDetached() || mirror.isComplete(region.image()));
     }
 
     private void resumeIfNeeded() {
@@ -152,11 +178,24 @@ final class LinkOperator {
                     && stop.kind() == Stop.Kind.PURGED_MARKER) copyAnew(region, partition.topic());
         }
 
+        if (region.areMirrors(MirrorState.COPYING::equals)) deleteNamesakes(region);
         boolean isStopped = region.areMirrors(MirrorState.COPYING::equals)
                 && region.partitions().stream()
                         .anyMatch(partition -> region.mirrorState(partition).stop() != null);
         if (isPaused(region) || isStopped)
             send(new LinkRequest.Resume(name, NamePatterns.ALL, LinkRequest.Repair.SKIP_GAP));
+    }
+
+    /// During a cutover, clients may create a topic in both clusters. The status then asks to delete it here.
+    private void deleteNamesakes(Region region) {
+        var image = region.image();
+        for (var topic : image.topics().stream()
+                .sorted(Comparator.comparing(Topic::name))
+                .toList())
+            if (NamePatterns.of(LateTopics.PATTERN).matches(topic.name())
+                    && image.links().mirror(topic.id()) == null
+                    && run.primary().image().topic(topic.name()).isPresent())
+                run.timeline.await(admin(region).deleteTopic(topic.id()));
     }
 
     private void copyAnew(Region region, String topic) {

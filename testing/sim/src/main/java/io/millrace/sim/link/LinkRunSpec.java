@@ -39,7 +39,10 @@ record LinkRunSpec(
         CUTS(60),
         LONG_SILENCE(4),
         RECREATED_TOPIC(4),
-        RATE_LIMIT(12);
+        RATE_LIMIT(12),
+        MEMBERS(30),
+        LATE_TOPICS(30),
+        START_TIME(30);
 
         /// The share of the runs that have it.
         private final int percent;

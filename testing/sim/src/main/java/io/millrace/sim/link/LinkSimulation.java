@@ -24,6 +24,8 @@ public final class LinkSimulation implements Simulation {
     private final LinkOperator operator;
     private final LinkNemesis nemesis;
     private final MirrorChecker checker;
+    private final MovingGroups members;
+    private final LateTopics lateTopics;
     private final List<GroupOffsets> groups = new ArrayList<>();
 
     /// @param trace receives a line for each event of interest; null for none
@@ -39,6 +41,8 @@ public final class LinkSimulation implements Simulation {
         operator = new LinkOperator(run, random.split());
         nemesis = new LinkNemesis(run, random.split());
         checker = new MirrorChecker(run);
+        members = new MovingGroups(run, random.split());
+        lateTopics = new LateTopics(run, random.split());
     }
 
     private static Region drawRegion(SimulationContext simulation, LinkRunSpec spec, SplittableRandom random) {
@@ -70,7 +74,8 @@ public final class LinkSimulation implements Simulation {
             nemesis.start();
             nemesis.onStage(0);
             run.timeline.runFor(random.nextInt(1_000));
-            operator.create();
+            operator.create(lateTopics.startMs());
+            if (run.spec.has(Feature.PAUSES)) operator.startPauses();
             while (run.term < run.spec.cutovers()) cutOver();
             finish();
         });
@@ -128,6 +133,8 @@ public final class LinkSimulation implements Simulation {
         if (run.spec.has(Feature.GROUPS)) groups.add(new GroupOffsets(run, false, random.split()));
         if (run.spec.has(Feature.SHARE_GROUPS)) groups.add(new GroupOffsets(run, true, random.split()));
         groups.forEach(GroupOffsets::start);
+        if (run.spec.has(Feature.MEMBERS)) members.start();
+        lateTopics.start();
         new TopicChanges(run, random.split()).start();
     }
 
@@ -142,7 +149,9 @@ public final class LinkSimulation implements Simulation {
     private void promote() {
         var offsetChecks =
                 groups.stream().map(GroupOffsets::expectAfterPromotion).toList();
+        var lateCheck = lateTopics.expectAtStandby(operator);
         operator.promote();
+        lateCheck.run();
         endTerm();
         offsetChecks.forEach(Runnable::run);
         checker.checkPromotion();
@@ -180,6 +189,8 @@ public final class LinkSimulation implements Simulation {
         checks.awaitRecovery();
         checks.checkRecords();
         if (run.isStandbyLost) return;
+        lateTopics.expectAtStandby(operator).run();
+        if (run.spec.has(Feature.MEMBERS)) members.awaitMove(operator);
         groups.forEach(GroupOffsets::awaitCopies);
         if (run.spec.has(Feature.LONG_SILENCE)) checks.checkSilence(nemesis);
         if (run.spec.has(Feature.RECREATED_TOPIC)) checks.checkRecreatedTopic();

@@ -1,8 +1,10 @@
 package io.millrace.sim.link;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.MirrorPartition;
+import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.model.PartitionId;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.RecordBatch;
@@ -25,6 +27,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -153,6 +156,16 @@ final class Region implements InvariantChecker.Listener {
                         .map(Mirror::state)
                         .filter(states)
                         .isPresent());
+    }
+
+    /// Whether every node knows such a link.
+    boolean hasLinkEverywhere(Predicate<Link> condition) {
+        return site.knowsEverywhere(known -> known.links().all().stream().anyMatch(condition));
+    }
+
+    /// All topics that are or were mirrors.
+    Stream<MirroredTopic> mirrors() {
+        return image.links().mirrors().keySet().stream().flatMap(id -> MirroredTopic.find(image, id).stream());
     }
 
     MirrorPartition mirrorState(TopicPartition partition) {
