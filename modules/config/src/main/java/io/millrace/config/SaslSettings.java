@@ -60,6 +60,11 @@ public final class SaslSettings {
                     "Rules that map a Kerberos principal to a user; the first that matches applies. DEFAULT takes the first"
                             + " part of a principal of the default realm.");
 
+    public static final ConfigKey<List<String>> LINK_IAM_BROKERS = ConfigKey.ofList("link.iam.brokers", "")
+            .doc(
+                    "The host names of Amazon MSK at which links may log in with this node's own AWS credentials; * is any text."
+                            + " At other brokers, a link needs its own keys.");
+
     public static final List<ConfigKey<?>> ALL = List.of(
             MECHANISMS,
             MAX_SESSION,
@@ -70,7 +75,8 @@ public final class SaslSettings {
             TOKEN_USER_CLAIM,
             TOKEN_CLOCK_SKEW,
             KERBEROS_SERVICE,
-            KERBEROS_RULES);
+            KERBEROS_RULES,
+            LINK_IAM_BROKERS);
 
     /// The login module of one mechanism, as a line of a JAAS file. Only with a prefix, as in Kafka. For PLAIN,
     /// its options `user_NAME="PASSWORD"` are users of the listener. For GSSAPI, it names the keytab.

@@ -130,6 +130,7 @@ class KafkaDefinitionsTest {
                         "insecure.ok",
                         "leader.replication.throttled.rate",
                         "leadership.allowed",
+                        "link.iam.brokers",
                         "log.dir.reserve.bytes",
                         "log.durability",
                         "log.record.validation",

@@ -4,6 +4,7 @@ import io.millrace.broker.UserRequestHandler;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.ObjectStoreSettings;
+import io.millrace.config.SaslSettings;
 import io.millrace.config.ServerSettings;
 import io.millrace.disk.LocalDisk;
 import io.millrace.http.PrometheusMetrics;
@@ -11,15 +12,18 @@ import io.millrace.http.schemas.SchemaChecks;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.DialingConnector;
 import io.millrace.link.connection.LinkSecrets;
+import io.millrace.link.connection.LoginPolicy;
 import io.millrace.log.directory.LogDirDependencies;
 import io.millrace.log.directory.LogDirLimits;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.controller.KafkaConfigSchema;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.LoggerLevels;
+import io.millrace.model.link.NamePatterns;
 import io.millrace.model.metrics.ClientState;
 import io.millrace.net.ConnectionRates;
 import io.millrace.net.EventLoopGroup;
@@ -83,6 +87,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -302,7 +307,13 @@ final class NodeServer implements AutoCloseable {
                 Uuid::randomUuid,
                 tiering.orElse(null),
                 () -> new Sources(
-                        new DialingConnector(loops, clock, Thread::startVirtualThread),
+                        new DialingConnector(
+                                loops,
+                                clock,
+                                Thread::startVirtualThread,
+                                new LoginPolicy(
+                                        new NamePatterns(config.values().get(SaslSettings.LINK_IAM_BROKERS), List.of()),
+                                        () -> quorum.image().level().includes(ClusterLevel.COMPLETE_CUTOVERS))),
                         new LinkSecrets(credentials.keyFile().key())));
         var broker = BrokerRuntime.start(loops.all(), context, quorum, configs, brokerConfig);
         var shards = broker.shards();

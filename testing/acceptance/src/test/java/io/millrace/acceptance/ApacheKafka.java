@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
 /// Kafka does. One node is broker and controller.
 ///
 /// @param lib the directory of its jars
-record ApacheKafka(Path lib) implements BrokerKind {
+/// @param jvmOptions of the broker
+record ApacheKafka(Path lib, List<String> jvmOptions) implements BrokerKind {
 
     private static final String CLUSTER_ID = "4L6g3nShT-eMCtK--X86sw";
     private static final String LOG_SETTINGS = """
@@ -26,6 +27,10 @@ record ApacheKafka(Path lib) implements BrokerKind {
             rootLogger.level = warn
             rootLogger.appenderRef.out.ref = OUT
             """;
+
+    ApacheKafka(Path lib) {
+        this(lib, List.of());
+    }
 
     /// Starts the release that the build has fetched.
     static BrokerProcess start(BrokerSetup.Detour detour) {
@@ -74,6 +79,7 @@ record ApacheKafka(Path lib) implements BrokerKind {
         }
         var command = new ArrayList<>(List.of(JavaHome.java()));
         command.addAll(flags);
+        command.addAll(jvmOptions);
         command.add("-XX:+UseSerialGC");
         command.add("-XX:TieredStopAtLevel=1");
         command.add("-Dlog4j2.configurationFile=" + setup.home().resolve("log4j2.properties"));

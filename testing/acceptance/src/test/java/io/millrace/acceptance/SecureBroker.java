@@ -70,18 +70,21 @@ final class SecureBroker implements AutoCloseable {
     }
 
     private void createCertificates() throws Exception {
-        var server = CertificateSubject.server("localhost", List.of("127.0.0.1"));
-        var client = CertificateSubject.client("billing");
+        createServerCertificate(authority, directory);
+        var client = authority.issue(CertificateSubject.client("billing"), Instant.now(), VALIDITY);
+        Files.writeString(directory.resolve("client.pem"), client.toPem());
+    }
+
+    /// Writes `ca.pem`, `ca.p12` and `server.pem`, and returns the last.
+    static Path createServerCertificate(CertificateAuthority authority, Path directory) throws Exception {
         Files.writeString(directory.resolve("ca.pem"), CertifiedKey.toPem(authority.certificate()));
-        Files.writeString(
-                directory.resolve("server.pem"),
-                authority.issue(server, Instant.now(), VALIDITY).toPem());
-        Files.writeString(
-                directory.resolve("client.pem"),
-                authority.issue(client, Instant.now(), VALIDITY).toPem());
         try (var out = Files.newOutputStream(directory.resolve("ca.p12"))) {
             authority.toTrustStore().store(out, STORE_PASSWORD.toCharArray());
         }
+        var server = CertificateSubject.server("localhost", List.of("127.0.0.1"));
+        return Files.writeString(
+                directory.resolve("server.pem"),
+                authority.issue(server, Instant.now(), VALIDITY).toPem());
     }
 
     private String settings() {

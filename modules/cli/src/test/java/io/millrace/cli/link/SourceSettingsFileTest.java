@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.certificate.CertificateAuthority;
 import io.millrace.certificate.CertifiedKey;
 import io.millrace.cli.command.CommandException;
+import io.millrace.model.link.SourceConfig;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,6 +99,15 @@ class SourceSettingsFileTest {
 
         assertTrue(refusal.contains(reason), refusal);
         assertFalse(refusal.contains("-secret"), refusal);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sasl.kerberos.keytab=link.keytab", "sasl.jaas.config=M required keyTab=\"link.keytab\";"})
+    void aKeytabIsSentAlong(String setting) throws Exception {
+        assertThrows(CommandException.class, () -> read(setting));
+        Files.write(directory.resolve("link.keytab"), new byte[] {5, 2});
+
+        assertEquals("BQI=", read(setting).get(SourceConfig.KEYTAB));
     }
 
     @Test

@@ -72,6 +72,9 @@ public record LinkSource(String from, SourceConfig config) {
         });
         kept.computeIfPresent("security.protocol", (_, protocol) -> protocol.toUpperCase(Locale.ROOT));
         translateLogin(kept);
+        var authorities = settings.get(SourceConfig.TOKEN_AUTHORITIES);
+        if (authorities != null && "OAUTHBEARER".equals(kept.get("sasl.mechanism")))
+            kept.put(SourceConfig.TOKEN_AUTHORITIES, authorities);
         return kept;
     }
 

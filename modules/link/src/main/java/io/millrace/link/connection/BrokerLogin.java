@@ -75,7 +75,7 @@ final class BrokerLogin {
                 response -> {
                     var error = Errors.forCode(response.errorCode());
                     if (error == Errors.NONE) {
-                        var steps = sasl.newLogin().get();
+                        var steps = sasl.newLogin().apply(socket.host());
                         context.compute(
                                 steps::first,
                                 loop,

@@ -93,6 +93,10 @@ final class BrokerSocket implements DialHandler {
         return sizeBytes;
     }
 
+    String host() {
+        return broker.host();
+    }
+
     void setAdvice(String newAdvice) {
         advice = newAdvice;
     }

@@ -2,62 +2,61 @@ package io.millrace.link.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.link.JaasOptions;
 import io.millrace.model.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Supplier;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.config.types.Password;
-import org.apache.kafka.common.security.JaasContext;
+import java.util.function.Function;
 
 /// The SASL settings of a link.
 ///
-/// @param newLogin creates the steps of one login, without running any
-record SourceSasl(String mechanism, Supplier<SaslSteps> newLogin) {
+/// @param newLogin creates the steps of one login at the broker with this host name, without running any
+record SourceSasl(String mechanism, Function<String, SaslSteps> newLogin) {
+
+    static final String LOGIN_HANDLER = "sasl.login.callback.handler.class";
 
     private static final String MECHANISM = "sasl.mechanism";
-    private static final String JAAS = "sasl.jaas.config";
-    private static final List<String> MECHANISMS = List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER");
+    private static final String JAAS = JaasOptions.SETTING;
 
-    static SourceSasl parse(SourceSettings settings, Clock clock) {
-        if (settings.text(MECHANISM).isEmpty())
+    /// The first is the default, as in Kafka's clients.
+    private static final List<String> MECHANISMS =
+            List.of("GSSAPI", "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "AWS_MSK_IAM");
+
+    static SourceSasl parse(SourceSettings settings, Clock clock, LoginPolicy policy) {
+        if (settings.text(MECHANISM).isEmpty() && !KerberosLogin.isMeant(settings))
             throw new IllegalArgumentException(
                     "set %s to one of %s".formatted(MECHANISM, String.join(", ", MECHANISMS)));
         var mechanism = settings.oneOf(MECHANISM, MECHANISMS);
-        var options = options(settings.text(JAAS));
-        if (mechanism.equals("OAUTHBEARER")) {
-            var tokens = new OAuthLogin(settings, options, clock);
-            return new SourceSasl(mechanism, () -> tokens);
-        }
+        var options = JaasOptions.parse(settings.text(JAAS));
+        // A link has its own schedule for renewals and retries.
+        settings.ignore("sasl.login.refresh.", "sasl.login.retry.", "sasl.login.connect.", "sasl.login.read.");
+        return new SourceSasl(
+                mechanism,
+                switch (mechanism) {
+                    case "GSSAPI" -> new KerberosLogin(settings, options, clock)::steps;
+                    case "AWS_MSK_IAM" -> new IamLogin(settings, options, clock, policy)::payloadSteps;
+                    case "OAUTHBEARER" -> {
+                        if (settings.text(LOGIN_HANDLER).equals(IamLogin.TOKEN_HANDLER))
+                            yield new IamLogin(settings, options, clock, policy)::tokenSteps;
+                        var tokens = new OAuthLogin(OAuthClient.parse(settings, options), clock);
+                        yield _ -> tokens;
+                    }
+                    default -> withPassword(mechanism, options);
+                });
+    }
+
+    private static Function<String, SaslSteps> withPassword(String mechanism, Map<String, String> options) {
         var user = required(options, "username");
         var password = required(options, "password");
         if (mechanism.equals("PLAIN")) {
             SaslSteps plain = () -> ("\0" + user + "\0" + password).getBytes(UTF_8);
-            return new SourceSasl(mechanism, () -> plain);
+            return _ -> plain;
         }
         boolean isDelegationToken = Boolean.parseBoolean(options.get("tokenauth"));
-        return new SourceSasl(mechanism, () -> new ScramSteps(mechanism, user, password, isDelegationToken));
+        return _ -> new ScramSteps(mechanism, user, password, isDelegationToken);
     }
 
-    /// The options of the login module. The module itself is never loaded.
-    private static Map<String, String> options(String jaas) {
-        var options = new TreeMap<String, String>();
-        if (jaas.isEmpty()) return options;
-        try {
-            JaasContext.loadClientContext(Map.of(JAAS, new Password(jaas)))
-                    .configurationEntries()
-                    .getFirst()
-                    .getOptions()
-                    .forEach((name, value) -> options.put(name, String.valueOf(value)));
-        } catch (IllegalArgumentException | KafkaException _) { // the parser's message may quote the password
-            throw new IllegalArgumentException(
-                    JAAS + " is invalid; its form is: MODULE required username=\"NAME\" password=\"SECRET\";");
-        }
-        return options;
-    }
-
-    private static String required(Map<String, String> options, String name) {
+    static String required(Map<String, String> options, String name) {
         var value = options.getOrDefault(name, "");
         if (value.isEmpty()) throw new IllegalArgumentException("%s needs the option %s=\"...\"".formatted(JAAS, name));
         return value;

@@ -14,12 +14,12 @@ record SourceSecurity(@Nullable SourceTls tls, @Nullable SourceSasl sasl) {
     private static final String PROTOCOL = "security.protocol";
 
     /// @throws IllegalArgumentException if a setting is unknown, invalid, or without effect
-    static SourceSecurity parse(SourceConfig config, Clock clock) {
+    static SourceSecurity parse(SourceConfig config, Clock clock, LoginPolicy policy) {
         var settings = new SourceSettings(config);
         var protocol = settings.oneOf(PROTOCOL, List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"));
         var security = new SourceSecurity(
                 protocol.endsWith("SSL") ? new SourceTls(settings) : null,
-                protocol.startsWith("SASL") ? SourceSasl.parse(settings, clock) : null);
+                protocol.startsWith("SASL") ? SourceSasl.parse(settings, clock, policy) : null);
         if (settings.unread().isEmpty()) return security;
         var name = settings.unread().first();
         if (name.startsWith("ssl.") && security.tls() == null)

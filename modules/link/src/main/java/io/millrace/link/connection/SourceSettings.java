@@ -44,6 +44,11 @@ final class SourceSettings {
                         .formatted(name, SourceText.excerpt(value), String.join("', '", choices))));
     }
 
+    /// Accepts the settings with these prefixes, although they have no effect.
+    void ignore(String... prefixes) {
+        for (var prefix : prefixes) unread.removeIf(name -> name.startsWith(prefix));
+    }
+
     SortedSet<String> unread() {
         return unread;
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// The TLS settings of a link. Keys and certificates are decoded for the first connection, since that is slow.
 final class SourceTls {
 
-    private static final String TRUSTED = "ssl.truststore.certificates";
+    static final String TRUSTED = "ssl.truststore.certificates";
     private static final String KEY = "ssl.keystore.key";
     private static final String CHAIN = "ssl.keystore.certificate.chain";
     private static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.model.link.NamePatterns;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,6 +41,15 @@ class BrokerLoginTest {
     final SourceFixture source = new SourceFixture();
 
     private static final String SASL = "security.protocol=SASL_PLAINTEXT";
+    private static final String STRIMZI = "sasl.mechanism=OAUTHBEARER&sasl.login.callback.handler.class="
+            + "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler&sasl.jaas.config=M required ";
+    private static final String KAFKA_CLIENT = "sasl.mechanism=OAUTHBEARER&sasl.oauthbearer.token.endpoint.url=URL"
+            + "&sasl.jaas.config=M required clientId=a clientSecret=b scope=read extension_pool=p;";
+    private static final String STRIMZI_CLIENT = STRIMZI + "oauth.token.endpoint.uri=\"URL\" oauth.client.id=a"
+            + " oauth.client.secret=b oauth.scope=read oauth.audience=kafka oauth.sasl.extension.pool=p;";
+    private static final String LIBRDKAFKA_CLIENT = "sasl.mechanism=OAUTHBEARER&sasl.oauthbearer.method=OIDC"
+            + "&sasl.oauthbearer.token.endpoint.url=URL&sasl.oauthbearer.client.id=a&sasl.oauthbearer.client.secret=b"
+            + "&sasl.oauthbearer.scope=read&sasl.oauthbearer.extensions=pool=p";
     private static final String JAAS = "sasl.jaas.config=no.such.Module required username=\"ann\" password=\"secret\";";
 
     @Test
@@ -118,9 +128,41 @@ class BrokerLoginTest {
     }
 
     @Test
-    void aTokenIsRequestedWithTheClientCredentialsAndUsedAgain() throws Exception {
+    void aLoginThatEarlierReleasesLackWaitsForTheUpgrade() {
+        source.policy = new LoginPolicy(NamePatterns.NONE, () -> false);
+        source.factory(SASL, JAAS, "sasl.mechanism=scram-sha-512");
+        source.factory(settings(KAFKA_CLIENT, 1));
+        for (var login : List.of(
+                STRIMZI_CLIENT,
+                LIBRDKAFKA_CLIENT,
+                "sasl.mechanism=AWS_MSK_IAM",
+                "sasl.kerberos.keytab.base64=BQI=&sasl.kerberos.principal=a")) {
+            var refusal = assertThrows(IllegalArgumentException.class, () -> source.factory(settings(login, 1)));
+            assertTrue(refusal.toString().contains("cluster upgrade"), refusal::toString);
+        }
+    }
+
+    @Test
+    void aCredentialIsRenewedEarlyAndOutlastsItsIssuerUntilItExpires() throws Exception {
+        var credential = new CachedCredential<String>(source.clock);
+        CachedCredential.Issuer<String> down = () -> {
+            throw new IOException("down");
+        };
+        source.open();
+        credential.get(() -> new CachedCredential.Issued<>("first", 600));
+        source.skipSeconds(301);
+        assertEquals("second", credential.get(() -> new CachedCredential.Issued<>("second", 600)));
+        source.skipSeconds(301);
+        assertEquals("second", credential.get(down));
+        source.skipSeconds(301);
+        assertThrows(IOException.class, () -> credential.get(down));
+    }
+
+    @ParameterizedTest
+    @CsvSource({KAFKA_CLIENT + ", ''", LIBRDKAFKA_CLIENT + ", ''", STRIMZI_CLIENT + ", &audience=kafka"})
+    void aTokenIsRequestedWithTheClientCredentialsAndUsedAgain(String client, String audience) throws Exception {
         var asked = new CopyOnWriteArrayList<String>();
-        var provider = openWithProvider(200, "{\"access_token\":\"abc\",\"expires_in\":600}", asked);
+        var provider = openWithProvider(client, 200, "{\"access_token\":\"abc\",\"expires_in\":600}", asked);
         try {
             var refused = source.ask();
             var broker = source.accept().greet();
@@ -133,7 +175,7 @@ class BrokerLoginTest {
             answer(broker, login, new byte[0]);
             broker.serve();
             assertServed(reply);
-            assertEquals(List.of("Basic YTpi grant_type=client_credentials&scope=read"), asked);
+            assertEquals(List.of("Basic YTpi grant_type=client_credentials&scope=read" + audience), asked);
         } finally {
             provider.stop(0);
         }
@@ -147,7 +189,7 @@ class BrokerLoginTest {
         "200, x, 70000, cannot be read"
     })
     void aBadAnswerOfTheProviderIsReported(int status, String body, int times, String reason) throws Exception {
-        var provider = openWithProvider(status, body.repeat(times), new ArrayList<>());
+        var provider = openWithProvider(KAFKA_CLIENT, status, body.repeat(times), new ArrayList<>());
         try {
             var reply = source.ask();
             var broker = source.accept().greet();
@@ -169,7 +211,16 @@ class BrokerLoginTest {
         "SSL&ssl.keystore.key=-----BEGIN PRIVATE KEY-----, needs both",
         "SSL&ssl.enabled.protocols=TLSv1, must allow",
         "SASL_SSL, set sasl.mechanism",
-        "SASL_SSL&sasl.mechanism=GSSAPI, supports only",
+        "SASL_SSL&sasl.mechanism=NTLM, supports only",
+        "SASL_SSL&sasl.kerberos.keytab=link.keytab, the nodes read no file",
+        "SASL_SSL&sasl.jaas.config=Krb5LoginModule required keyTab=link.keytab;, the nodes read no file",
+        "SASL_SSL&sasl.jaas.config=Krb5LoginModule required useTicketCache=true;, needs a keytab",
+        "SASL_SSL&sasl.kerberos.keytab.base64=hunter2, another kind of file",
+        "SASL_SSL&sasl.kerberos.keytab.base64=BQI=, needs principal",
+        "SASL_SSL&sasl.mechanism=AWS_MSK_IAM&sasl.jaas.config=M required awsSecretAccessKey=hunter2;, awsAccessKeyId",
+        "SASL_SSL&sasl.mechanism=AWS_MSK_IAM&sasl.jaas.config=M required awsStsRegion=a.b;, is no region",
+        "SASL_SSL&" + STRIMZI + "oauth.refresh.token=hunter2;, does not support oauth.refresh.token",
+        "SASL_SSL&" + STRIMZI + "oauth.ssl.truststore.location=ca.p12;, names a file",
         "SASL_SSL&sasl.mechanism=PLAIN, needs the option username",
         "SASL_SSL&sasl.mechanism=PLAIN&sasl.jaas.config=M required hunter2;, is invalid",
         "SASL_SSL&sasl.mechanism=OAUTHBEARER&sasl.oauthbearer.token.endpoint.url=file:token, https://"
@@ -183,7 +234,7 @@ class BrokerLoginTest {
         assertFalse(refusal.contains("hunter2"), refusal);
     }
 
-    private HttpServer openWithProvider(int status, String body, List<String> asked) throws IOException {
+    private HttpServer openWithProvider(String client, int status, String body, List<String> asked) throws IOException {
         var provider =
                 HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0, "/", exchange -> {
                     try (exchange) {
@@ -194,13 +245,12 @@ class BrokerLoginTest {
                     }
                 });
         provider.start();
-        source.open(
-                SASL,
-                "sasl.mechanism=OAUTHBEARER",
-                "sasl.oauthbearer.token.endpoint.url=http://127.0.0.1:"
-                        + provider.getAddress().getPort(),
-                "sasl.jaas.config=M required clientId=a clientSecret=b scope=read extension_pool=p;");
+        source.open(settings(client, provider.getAddress().getPort()));
         return provider;
+    }
+
+    private static String[] settings(String client, int providerPort) {
+        return (SASL + "&" + client.replace("URL", "http://127.0.0.1:" + providerPort)).split("&");
     }
 
     private CompletableFuture<Reply<MetadataResponseData>> ask(String mechanism) throws IOException {
@@ -215,16 +265,16 @@ class BrokerLoginTest {
     }
 
     /// Accepts the mechanism, and returns the first message of the login.
-    private static MockBroker.Received handshake(MockBroker broker) throws IOException {
+    static MockBroker.Received handshake(MockBroker broker) throws IOException {
         broker.answer(broker.expect(ApiKeys.SASL_HANDSHAKE), new SaslHandshakeResponseData());
         return broker.expect(ApiKeys.SASL_AUTHENTICATE);
     }
 
-    private static void answer(MockBroker broker, MockBroker.Received request, byte[] message) throws IOException {
+    static void answer(MockBroker broker, MockBroker.Received request, byte[] message) throws IOException {
         broker.answer(request, new SaslAuthenticateResponseData().setAuthBytes(message));
     }
 
-    private static String text(MockBroker.Received request) {
+    static String text(MockBroker.Received request) {
         return new String(((SaslAuthenticateRequestData) request.body()).authBytes(), UTF_8);
     }
 }

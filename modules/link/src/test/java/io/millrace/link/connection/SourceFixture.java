@@ -40,7 +40,7 @@ final class SourceFixture implements AfterEachCallback {
             new Call<>(ApiKeys.METADATA, 1, 12, _ -> new MetadataRequestData(), MetadataResponseData.class);
 
     private final AtomicLong skippedNs = new AtomicLong();
-    private final Clock clock = new Clock() {
+    final Clock clock = new Clock() {
         @Override
         public long monotonicNs() {
             return System.nanoTime() + skippedNs.get();
@@ -56,6 +56,8 @@ final class SourceFixture implements AfterEachCallback {
     private @Nullable ServerSocket server;
     private @Nullable SourceConnection connection;
 
+    LoginPolicy policy = LoginPolicy.DEFAULT;
+
     /// @param settings as `name=value`
     static SourceConfig config(String... settings) {
         var values = new TreeMap<String, String>();
@@ -64,7 +66,7 @@ final class SourceFixture implements AfterEachCallback {
     }
 
     SourceConnection.Factory factory(String... settings) {
-        return new DialingConnector(loops, clock, Thread::startVirtualThread).factory(config(settings));
+        return new DialingConnector(loops, clock, Thread::startVirtualThread, policy).factory(config(settings));
     }
 
     ServerSocket open(String... settings) throws IOException {

@@ -10,6 +10,12 @@ public record SourceConfig(SortedMap<String, String> values) {
 
     public static final SourceConfig NONE = new SourceConfig(new TreeMap<>());
 
+    /// The setting with the content of a Kerberos keytab.
+    public static final String KEYTAB = "sasl.kerberos.keytab.base64";
+
+    /// The setting with the authorities of an OAuth token endpoint, by its name in librdkafka.
+    public static final String TOKEN_AUTHORITIES = "https.ca.pem";
+
     public SourceConfig {
         values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
     }

@@ -6,6 +6,7 @@ import io.millrace.config.ServerSettings;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.DialingConnector;
 import io.millrace.link.connection.LinkSecrets;
+import io.millrace.link.connection.LoginPolicy;
 import io.millrace.log.directory.LogDirDependencies;
 import io.millrace.log.directory.LogDirLimits;
 import io.millrace.log.directory.LogDirectories;
@@ -399,7 +400,10 @@ final class ClusterNode {
                             tieringSetup(),
                             () -> new Sources(
                                     new DialingConnector(
-                                            host.simulation().network().dialerOf(process), host.clock(), Runnable::run),
+                                            host.simulation().network().dialerOf(process),
+                                            host.clock(),
+                                            Runnable::run,
+                                            LoginPolicy.DEFAULT),
                                     new LinkSecrets(settings.key()))));
             brokerRuntime = broker;
             whenAllLoopsHaveImage(broker, quorum.image().index(), () -> {
