@@ -2,7 +2,11 @@ package io.millrace.acceptance;
 
 import static io.millrace.acceptance.LinkOperator.assertShows;
 
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +46,17 @@ class LinkCheckScenario {
             assertShows(operator.run(create + " --json"), expected);
             assertShows(operator.type("link check old").exits(1).out(), expected);
             assertShows(operator.run("link verify old"), "not compared: the link's user may not describe every topic");
+            try (var consumer = new KafkaConsumer<>(
+                    Map.<String, Object>of("bootstrap.servers", millrace.bootstrap(), "group.id", "hidden"),
+                    new StringDeserializer(),
+                    new StringDeserializer())) {
+                consumer.subscribe(List.of("orders"));
+                Await.until(
+                        "the group to wait",
+                        () -> consumer.poll(Duration.ofMillis(200)).isEmpty()
+                                && operator.type("link status old").out().contains("group hidden waits"));
+                assertShows(operator.type("link status old").out(), "let the link's user describe the group");
+            }
             assertShows(operator.type("link promote old --yes").exits(0).err(), expected);
         }
     }

@@ -164,9 +164,16 @@ class LinkScenario {
         SchemaRequests.id(register(pair.east, "int"));
         int id = SchemaRequests.id(register(pair.east, "long"));
         east.run("queue create shop.jobs --partitions 1");
-        east.produce("shop.jobs", "done", "dead", "open").exits(0);
+        east.produce("shop.jobs", "retry", "done", "dead", "open").exits(0);
+        var first = eastApi.expect(200, "POST", "share-groups/shop.jobs/receive", json("{'max': 1, 'wait_ms': 20000}"));
         QueueCommandsScenario.work(eastApi, "shop.jobs", "accept");
         QueueCommandsScenario.work(eastApi, "shop.jobs", "reject");
+        eastApi.expect(
+                200,
+                "POST",
+                "share-groups/shop.jobs/release",
+                json("{'receipt': '%s'}")
+                        .formatted(first.at("/messages/0/receipt").asText()));
         east.awaitValues("dlq.shop.jobs", List.of("dead"));
         createTopic("shop.orders");
         eastApi.expect(201, "POST", "topics/shop.orders/messages", json("{'value': 'c', 'headers': {'size': '9'}}"));
@@ -192,7 +199,7 @@ class LinkScenario {
         assertShows(register(pair.east, "float").body(), "42205");
         assertEquals(id + 1, SchemaRequests.id(register(pair.west, "string")));
         var jobs = westApi.expect(200, "POST", "share-groups/shop.jobs/receive", json("{'max': 5, 'wait_ms': 20000}"));
-        assertEquals(List.of("open"), jobs.findValuesAsText("value"));
+        assertEquals(List.of("retry", "open"), jobs.findValuesAsText("value"));
         assertShows(west.run("queue describe shop.jobs"), "dlq.shop.jobs");
         assertShows(west.run("queue redrive shop.jobs"), "sent 1 record to shop.jobs, only for the group");
 

@@ -43,8 +43,9 @@ final class ShareMember {
     /// The longest pause while partitions are missing, and the pause after a failure.
     private static final long MAX_PAUSE_MS = 1_000;
 
-    /// For how long a request waits for the first partitions of its topics; then it fails.
-    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(15);
+    /// For how long a request waits for the first partitions of its topics; then it fails. Longer than an idle
+    /// member stays in its group at the source of a link.
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(25);
 
     record Key(String user, String group, Set<String> topics) {}
 

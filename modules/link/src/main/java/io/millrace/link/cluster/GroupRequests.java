@@ -5,6 +5,7 @@ import io.millrace.link.connection.Call;
 import io.millrace.link.connection.Reply;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateField;
+import io.millrace.wire.DeliveryCountsField;
 import io.millrace.wire.OwnOffsetField;
 import io.millrace.wire.SkippedEndField;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -190,6 +192,29 @@ public final class GroupRequests {
             }
             return Replies.answered(offsets);
         });
+    }
+
+    /// Whether workers of a share group hold records of a partition. Only Millrace tells that.
+    public static Promise<Reply<Boolean>> hasLockedRecords(Brokers brokers, String group, PartitionAddress partition) {
+        var topic = new DescribeShareGroupOffsetsRequestTopic()
+                .setTopicName(partition.topic())
+                .setPartitions(List.of(partition.index()));
+        var request = new DescribeShareGroupOffsetsRequestData()
+                .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(group)
+                        .setTopics(List.of(topic))));
+        DeliveryCountsField.request(request);
+        var call = new Call<>(
+                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 0, _ -> request, DescribeShareGroupOffsetsResponseData.class);
+        return Replies.then(
+                brokers.send(partition.leader(), call),
+                response -> response.groups().getFirst().topics().stream()
+                        .findFirst()
+                        .flatMap(found ->
+                                DeliveryCountsField.read(found.partitions().getFirst()))
+                        .map(counts -> Replies.answered(counts.inFlight() > 0))
+                        .orElseGet(() -> Replies.failed(
+                                "the leader of " + partition.name() + " does not count its locked records")));
     }
 
     private static boolean isAnswer(short code) {

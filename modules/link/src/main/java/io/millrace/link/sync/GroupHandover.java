@@ -28,15 +28,35 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
     Promise<Reply<Optional<Trouble>>> run() {
         return Replies.then(
                 GroupRequests.find(source, name),
-                found -> found.isEmpty()
-                        ? Replies.answered(Optional.empty())
-                        : Replies.then(
-                                GroupRequests.hasMembers(source, found.get()),
-                                hasMembers -> hasMembers
-                                        ? waitsFor("its members at the source", "stop them; " + exclusion(link, name))
-                                        : Replies.then(
-                                                SourceSnapshot.take(source, link, cluster.image()),
-                                                snapshot -> copy(found.get(), snapshot))));
+                found -> found.isEmpty() ? Replies.answered(Optional.empty()) : takeOver(found.get()));
+    }
+
+    private Promise<Reply<Optional<Trouble>>> takeOver(ListedGroup group) {
+        return Replies.then(GroupRequests.hasMembers(source, group), hasMembers -> {
+            if (hasMembers) return waitsFor("its members at the source", "stop them; " + exclusion(link, name));
+            return Replies.then(
+                    SourceSnapshot.take(source, link, cluster.image()),
+                    snapshot -> Replies.then(
+                            hasLockedRecords(group, snapshot),
+                            isWorking -> isWorking
+                                    ? waitsFor("the records that its workers hold at the source", "")
+                                    : copy(group, snapshot)));
+        });
+    }
+
+    /// During a long job, a worker that uses HTTP is no member.
+    private Promise<Reply<Boolean>> hasLockedRecords(ListedGroup group, SourceSnapshot snapshot) {
+        if (!group.isShareGroup() || !snapshot.hasLinks()) return Replies.answered(false);
+        return Replies.then(GroupRequests.offsets(source, group, _ -> true, false), offsets -> {
+            var started = GroupOffset.byPartition(offsets);
+            var partitions = snapshot.metadata().topics().values().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .filter(partition -> started.containsKey(partition.name()))
+                    .toList();
+            return Replies.map(
+                    Replies.each(partitions, partition -> GroupRequests.hasLockedRecords(source, name, partition)),
+                    all -> all.contains(true));
+        });
     }
 
     /// The remedy for a group that only has the name of a group at the source. `link alter` replaces the whole list.

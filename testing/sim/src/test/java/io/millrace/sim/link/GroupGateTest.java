@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -29,6 +30,7 @@ class GroupGateTest {
     }
 
     @ParameterizedTest
+    @Tag("nightly")
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "REVERSING")
     void everyKindOfGroupWaitsUntilItHasLeftTheSource(LinkStatus.State state) {
         link.create();
@@ -128,6 +130,7 @@ class GroupGateTest {
     }
 
     @Test
+    @Tag("nightly")
     void theStatusHasTheGroupsThatWaitAtAnyNode() {
         var large = new TestLink(sites, source, sites.start(3)).create();
         var groups = List.of("a", "b", "c");

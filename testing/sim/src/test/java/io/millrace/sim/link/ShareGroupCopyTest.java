@@ -2,6 +2,7 @@ package io.millrace.sim.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.client.SiteMember;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
@@ -11,6 +12,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatc
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +46,10 @@ class ShareGroupCopyTest {
 
     @Test
     void aGroupThatMovesBeforeThePromotionTakesItsStateAlongAndKeepsItsProgress() {
+        var impatient = new SiteMember(new SiteClient(mirror.site, 500), SiteMember.Kind.SHARE, "q", "t");
+        assertEquals(Errors.COORDINATOR_LOAD_IN_PROGRESS, sites.await(impatient.join()));
+        TestLink.assertContains(
+                "that its workers hold", link.status().troubles().toString());
         finishAllButTheFirst();
         var member = mirror.join(SiteMember.Kind.SHARE, "q", "t");
         moveToMirror();
