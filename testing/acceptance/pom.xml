@@ -23,7 +23,7 @@
     <kafka.tools.version>4.3.1</kafka.tools.version>
     <!-- When the jars of other Java clients are fetched: never for the quick tier. -->
     <other.clients.phase>none</other.clients.phase>
-    <old.broker.phase>none</old.broker.phase>
+    <nightly.jars.phase>none</nightly.jars.phase>
   </properties>
 
   <dependencies>
@@ -174,9 +174,77 @@
             </configuration>
           </execution>
           <execution>
+            <!-- The workers that a migration moves. -->
+            <id>kafka-connect</id>
+            <phase>${nightly.jars.phase}</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/kafka-connect</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.10.2</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.21</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.21.2</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.21.2</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.datatype</groupId><artifactId>jackson-datatype-jdk8</artifactId><version>2.21.2</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.jakarta.rs</groupId><artifactId>jackson-jakarta-rs-base</artifactId><version>2.21.2</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.jakarta.rs</groupId><artifactId>jackson-jakarta-rs-json-provider</artifactId><version>2.21.2</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.module</groupId><artifactId>jackson-module-blackbird</artifactId><version>2.21.2</version></artifactItem>
+                <artifactItem><groupId>com.fasterxml.jackson.module</groupId><artifactId>jackson-module-jakarta-xmlbind-annotations</artifactId><version>2.21.2</version></artifactItem>
+                <artifactItem><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.6-10</version></artifactItem>
+                <artifactItem><groupId>com.sun.activation</groupId><artifactId>jakarta.activation</artifactId><version>2.0.1</version></artifactItem>
+                <artifactItem><groupId>io.github.classgraph</groupId><artifactId>classgraph</artifactId><version>4.8.179</version></artifactItem>
+                <artifactItem><groupId>io.swagger.core.v3</groupId><artifactId>swagger-annotations</artifactId><version>2.2.39</version></artifactItem>
+                <artifactItem><groupId>jakarta.activation</groupId><artifactId>jakarta.activation-api</artifactId><version>2.1.0</version></artifactItem>
+                <artifactItem><groupId>jakarta.annotation</groupId><artifactId>jakarta.annotation-api</artifactId><version>2.1.1</version></artifactItem>
+                <artifactItem><groupId>jakarta.inject</groupId><artifactId>jakarta.inject-api</artifactId><version>2.0.1</version></artifactItem>
+                <artifactItem><groupId>jakarta.servlet</groupId><artifactId>jakarta.servlet-api</artifactId><version>6.0.0</version></artifactItem>
+                <artifactItem><groupId>jakarta.validation</groupId><artifactId>jakarta.validation-api</artifactId><version>3.0.2</version></artifactItem>
+                <artifactItem><groupId>jakarta.ws.rs</groupId><artifactId>jakarta.ws.rs-api</artifactId><version>3.1.0</version></artifactItem>
+                <artifactItem><groupId>jakarta.xml.bind</groupId><artifactId>jakarta.xml.bind-api</artifactId><version>3.0.1</version></artifactItem>
+                <artifactItem><groupId>javax.activation</groupId><artifactId>activation</artifactId><version>1.1.1</version></artifactItem>
+                <artifactItem><groupId>javax.activation</groupId><artifactId>javax.activation-api</artifactId><version>1.2.0</version></artifactItem>
+                <artifactItem><groupId>javax.xml.bind</groupId><artifactId>jaxb-api</artifactId><version>2.3.1</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-api</artifactId><version>${kafka.tools.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-file</artifactId><version>${kafka.tools.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-json</artifactId><version>${kafka.tools.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-runtime</artifactId><version>${kafka.tools.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>connect-transforms</artifactId><version>${kafka.tools.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.tools.version}</version></artifactItem>
+                <artifactItem><groupId>org.apache.maven</groupId><artifactId>maven-artifact</artifactId><version>3.9.15</version></artifactItem>
+                <artifactItem><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId><version>0.9.6</version></artifactItem>
+                <artifactItem><groupId>org.codehaus.plexus</groupId><artifactId>plexus-utils</artifactId><version>3.6.1</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty</groupId><artifactId>jetty-alpn-client</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty</groupId><artifactId>jetty-client</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty</groupId><artifactId>jetty-http</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty</groupId><artifactId>jetty-io</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty</groupId><artifactId>jetty-security</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty</groupId><artifactId>jetty-session</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty</groupId><artifactId>jetty-util</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty.ee10</groupId><artifactId>jetty-ee10-servlet</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.eclipse.jetty.ee10</groupId><artifactId>jetty-ee10-servlets</artifactId><version>12.0.34</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.hk2</groupId><artifactId>hk2-api</artifactId><version>3.0.6</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.hk2</groupId><artifactId>hk2-locator</artifactId><version>3.0.6</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.hk2</groupId><artifactId>hk2-utils</artifactId><version>3.0.6</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.hk2</groupId><artifactId>osgi-resource-locator</artifactId><version>1.0.3</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.hk2.external</groupId><artifactId>aopalliance-repackaged</artifactId><version>3.0.6</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.jersey.containers</groupId><artifactId>jersey-container-servlet</artifactId><version>3.1.10</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.jersey.containers</groupId><artifactId>jersey-container-servlet-core</artifactId><version>3.1.10</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.jersey.core</groupId><artifactId>jersey-client</artifactId><version>3.1.10</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.jersey.core</groupId><artifactId>jersey-common</artifactId><version>3.1.10</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.jersey.core</groupId><artifactId>jersey-server</artifactId><version>3.1.10</version></artifactItem>
+                <artifactItem><groupId>org.glassfish.jersey.inject</groupId><artifactId>jersey-hk2</artifactId><version>3.1.10</version></artifactItem>
+                <artifactItem><groupId>org.javassist</groupId><artifactId>javassist</artifactId><version>3.30.2-GA</version></artifactItem>
+                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>1.7.36</version></artifactItem>
+                <artifactItem><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.7</version></artifactItem>
+                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>1.7.36</version></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <!-- The oldest source of a link. Its own ZooKeeper, 3.4, cannot connect on this Java. -->
             <id>kafka-broker-2.1.1</id>
-            <phase>${old.broker.phase}</phase>
+            <phase>${nightly.jars.phase}</phase>
             <goals><goal>copy</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/kafka-broker-2.1.1</outputDirectory>
@@ -354,7 +422,7 @@
       <id>nightly</id>
       <properties>
         <other.clients.phase>pre-integration-test</other.clients.phase>
-        <old.broker.phase>pre-integration-test</old.broker.phase>
+        <nightly.jars.phase>pre-integration-test</nightly.jars.phase>
       </properties>
     </profile>
   </profiles>

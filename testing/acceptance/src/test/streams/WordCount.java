@@ -9,7 +9,7 @@ import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Produced;
 
 /// Counts words with Kafka Streams, exactly once: `WordCount.java BOOTSTRAP FROM TO STATE-DIRECTORY`, until it is
-/// killed.
+/// killed. Further arguments are settings, as `NAME=VALUE`.
 ///
 /// The record cache is off, so every update of a count is written: 1, 2, 3 for a word that occurs three times.
 /// Prints `counted <word> <count>` before the commit, and `restarting <exception class>` when it replaces a stream
@@ -27,6 +27,8 @@ public final class WordCount {
         settings.put("statestore.cache.max.bytes", 0);
         settings.put("group.instance.id", "counter"); // a restarted process replaces the killed one at once
         settings.put("auto.offset.reset", "earliest");
+        for (var setting : List.of(args).subList(4, args.length))
+            settings.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
 
         var builder = new StreamsBuilder();
         builder.stream(args[1], Consumed.with(Serdes.ByteArray(), Serdes.String()))

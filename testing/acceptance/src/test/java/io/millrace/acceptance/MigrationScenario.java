@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.certificate.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,11 +18,13 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /// Follows `docs/migrating.md` from Apache Kafka to Millrace, while applications of each kind run. The commands
 /// are those of the page; only the address of Kafka is replaced.
@@ -33,17 +36,20 @@ class MigrationScenario {
     private static final String PROGRAM = "millrace ";
     private static final String ORDERS = "orders";
     private static final String PAYMENTS = "payments";
+    private static final String LINES = "lines";
 
     @AutoClose
     private final BrokerProcess kafka = ApacheKafka.start(BrokerSetup.Detour.NONE);
 
-    @AutoClose
-    private final BrokerProcess millrace = BrokerProcess.start(Map.of());
-
+    private final ClientAccess toKafka = ClientAccess.plaintext(kafka.bootstrap());
     private final LinkOperator atKafka = new LinkOperator(kafka.bootstrap());
-    private final LinkOperator atMillrace = new LinkOperator(millrace.bootstrap());
+    private final Path directory = kafka.setup().home();
+    private final List<BrokerProcess> nodes = new ArrayList<>();
     private final List<AutoCloseable> applications = new ArrayList<>();
     private final Deque<String> steps = new ArrayDeque<>();
+
+    /// Are added to the commands of the page.
+    private String connectionOptions = "";
 
     @BeforeEach
     void prepare() throws IOException {
@@ -55,41 +61,106 @@ class MigrationScenario {
 
     @AfterEach
     void stopApplications() throws Exception {
-        for (var application : applications) application.close();
+        for (var application : applications.reversed()) application.close();
     }
 
     @Test
-    void noRecordIsLostOrDoubledAndAForgottenProducerIsReported() {
-        var oldCounter = countWords(kafka);
-        var oldShop = running(RunningClient.producer(kafka.bootstrap(), ORDERS, "old", 2));
-        var oldBank = running(RunningClient.transactionalProducer(kafka.bootstrap(), PAYMENTS, "oldbank"));
-        var oldReader = running(RunningClient.consumer(kafka.bootstrap(), "billing", ORDERS, PAYMENTS));
+    void noRecordIsLostOrDoubledAndAForgottenProducerIsReported() throws Throwable {
+        nodes.add(running(BrokerProcess.start(Map.of())));
+        followTheGuide(ClientAccess.plaintext(nodes.getFirst().bootstrap()), 5, () -> {});
+    }
+
+    @Test
+    @Tag("nightly")
+    void withThreeNodesAndTlsConnectWritesEachLineOnceToo() throws Throwable {
+        var oldWorker = running(new ConnectWorker(toKafka, directory));
+        var toMillrace = startThreeNodesWithTls();
+        var file = directory.resolve("lines.txt");
+        var writer = running(RunningClient.fileWriter(file));
+        atKafka.run("topic create " + LINES + " --partitions 1");
+        oldWorker.createFileSource(file, LINES);
+
+        followTheGuide(toMillrace, 9, () -> {
+            var newWorker = running(new ConnectWorker(toMillrace, directory));
+            newWorker.awaitJoining();
+            atMillrace().awaitOutput("link status old", "group " + ConnectWorker.GROUP + " waits");
+            assertFalse(newWorker.hasJoined(), "the group still has a worker at Kafka");
+            oldWorker.stop();
+            newWorker.awaitTask();
+            assertTrue(newWorker.hasJoined());
+        });
+
+        awaitProgress(writer);
+        writer.stop();
+        atMillrace().awaitValues(LINES, valuesOf(writer));
+    }
+
+    /// Each node also has a listener without TLS, on which the test checks the results.
+    private ClientAccess startThreeNodesWithTls() throws Exception {
+        var key = SecureBroker.createServerCertificate(CertificateAuthority.ofCluster("migration"), directory);
+        var settings = Map.of(
+                "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,DETOUR:SSL",
+                "ssl.keystore.type",
+                "PEM",
+                "ssl.keystore.location",
+                key.toString());
+        while (nodes.size() < 3) {
+            int port = Ports.free();
+            var tls = new BrokerSetup.Detour(port, port);
+            nodes.add(running(
+                    nodes.isEmpty()
+                            ? BrokerProcess.start(settings, tls)
+                            : nodes.getFirst().join(tls)));
+        }
+        atMillrace().run("cluster wait");
+        return new ClientAccess(
+                nodes.stream().map(BrokerProcess::detourBootstrap).collect(Collectors.joining(",")),
+                Map.of(
+                        "security.protocol",
+                        "SSL",
+                        "ssl.truststore.type",
+                        "PEM",
+                        "ssl.truststore.location",
+                        directory.resolve("ca.pem").toString()));
+    }
+
+    /// @param moveOthers moves further applications in step 4
+    private void followTheGuide(ClientAccess toMillrace, int topicCount, Executable moveOthers) throws Throwable {
+        var client = Files.write(directory.resolve("client.properties"), toMillrace.securityLines());
+        connectionOptions = " --bootstrap-server %s --command-config %s".formatted(toMillrace.bootstrap(), client);
+
+        var oldCounter = countWords(toKafka);
+        var oldShop = running(RunningClient.producer(toKafka, ORDERS, "old", 2));
+        var oldBank = running(RunningClient.transactionalProducer(toKafka, PAYMENTS, "oldbank"));
+        var oldReader = running(RunningClient.consumer(toKafka, "billing", ORDERS, PAYMENTS));
         awaitProgress(oldShop, oldBank, oldReader);
         oldCounter.awaitLine("counted");
 
         assertShows(step("See what will move"), ORDERS, "-changelog", "billing", "users");
-        assertEquals("", atMillrace.run("link list"));
+        assertEquals("", atMillrace().run("link list"));
         step("Copy");
-        atMillrace.awaitOutput("link status old", ORDERS, PAYMENTS, "-changelog", "lag       0 records");
+        atMillrace().awaitOutput("link status old", ORDERS, PAYMENTS, "-changelog", "lag       0 records");
         step("Forward writes");
 
         step("Move producers and consumers");
-        var newReader = running(RunningClient.consumer(millrace.bootstrap(), "billing", ORDERS, PAYMENTS));
-        var newShop = running(RunningClient.producer(millrace.bootstrap(), ORDERS, "new", 2));
+        var newReader = running(RunningClient.consumer(toMillrace, "billing", ORDERS, PAYMENTS));
+        var newShop = running(RunningClient.producer(toMillrace, ORDERS, "new", 2));
         newShop.awaitCount(40);
         oldShop.stop();
         assertEquals(List.of(), valuesOf(newReader), "the group still has a member at Kafka");
         assertTrue(atKafka.values(ORDERS).contains("new-0"));
         oldReader.stop();
+        moveOthers.execute();
         awaitProgress(newShop, oldBank, newReader);
         assertShows(step("Compare"), " 0 differences");
 
         oldBank.stop();
         oldCounter.terminate();
         oldCounter.awaitExit(Await.DEFAULT_TIMEOUT);
-        assertShows(step("Promote"), "promoted 5 topics");
-        var newCounter = countWords(millrace);
-        var newBank = running(RunningClient.transactionalProducer(millrace.bootstrap(), PAYMENTS, "newbank"));
+        assertShows(step("Promote"), "promoted " + topicCount + " topics");
+        var newCounter = countWords(toMillrace);
+        var newBank = running(RunningClient.transactionalProducer(toMillrace, PAYMENTS, "newbank"));
         awaitProgress(newShop, newBank, newReader);
         newShop.stop();
         newBank.stop();
@@ -105,17 +176,17 @@ class MigrationScenario {
         aForgottenProducerIsReported();
 
         step("Delete the link");
-        assertEachOnce(valuesOf(oldShop, newShop), atMillrace.values(ORDERS));
+        assertEachOnce(valuesOf(oldShop, newShop), atMillrace().values(ORDERS));
         assertEquals(List.of(), List.copyOf(steps));
     }
 
     private void assertMoved(String topic, List<String> written) {
-        assertEachOnce(written, atMillrace.values(topic));
-        assertTrue(atMillrace.records(topic).containsAll(atKafka.records(topic)), "the same offsets and timestamps");
+        assertEachOnce(written, atMillrace().values(topic));
+        assertTrue(atMillrace().records(topic).containsAll(atKafka.records(topic)), "the same offsets and timestamps");
     }
 
     private void aForgottenProducerIsReported() {
-        var before = atMillrace.run("link status old");
+        var before = atMillrace().run("link status old");
         assertFalse(warnsOfOrders(before), before);
         assertFalse(before.contains("group delete"), "Streams is still a member at Kafka, but has moved: " + before);
 
@@ -124,11 +195,16 @@ class MigrationScenario {
         Await.until(
                 "the stray record in the metrics",
                 LinkOperator.TIMEOUT,
-                () -> SchemaRequests.get(millrace.httpUri("/metrics"))
-                        .body()
-                        .contains("millrace_link_stray_records{link=\"old\"} 1"));
+                () -> metrics().contains("millrace_link_stray_records{link=\"old\"} 1"));
         var status = step("Look for forgotten producers");
         assertTrue(warnsOfOrders(status), status);
+    }
+
+    private String metrics() throws Exception {
+        var all = new StringBuilder();
+        for (var node : nodes)
+            all.append(SchemaRequests.get(node.httpUri("/metrics")).body());
+        return all.toString();
     }
 
     private static boolean warnsOfOrders(String status) {
@@ -146,8 +222,8 @@ class MigrationScenario {
         Await.until(
                 "all counts",
                 LinkOperator.TIMEOUT,
-                () -> atMillrace.values(StreamsScenario.COUNTS).size() >= 2 * orders.size());
-        assertEquals(expected, StreamsScenario.counts(millrace.bootstrap()));
+                () -> atMillrace().values(StreamsScenario.COUNTS).size() >= 2 * orders.size());
+        assertEquals(expected, StreamsScenario.counts(atMillrace().bootstrap()));
     }
 
     /// Runs the commands of the next step of the page, and returns their output.
@@ -157,16 +233,22 @@ class MigrationScenario {
         var output = new StringBuilder();
         for (var line : lines)
             if (line.startsWith(PROGRAM))
-                output.append(
-                        atMillrace.run(line.substring(PROGRAM.length()).replace("kafka1:9092", kafka.bootstrap())));
+                output.append(atMillrace()
+                        .run(line.substring(PROGRAM.length()).replace("kafka1:9092", kafka.bootstrap())
+                                + connectionOptions));
         System.out.println(title + ":\n" + output);
         return output.toString();
     }
 
-    private ChildProcess countWords(BrokerProcess broker) {
-        var state = millrace.setup().home().resolve("streams").toString();
-        return running(StreamsScenario.WORD_COUNT.start(
-                List.of(broker.bootstrap(), ORDERS, StreamsScenario.COUNTS, state), Map.of()));
+    private ChildProcess countWords(ClientAccess cluster) {
+        var state = directory.resolve("streams").toString();
+        var arguments = new ArrayList<>(List.of(cluster.bootstrap(), ORDERS, StreamsScenario.COUNTS, state));
+        arguments.addAll(cluster.securityLines());
+        return running(StreamsScenario.WORD_COUNT.start(arguments, Map.of()));
+    }
+
+    private LinkOperator atMillrace() {
+        return new LinkOperator(nodes.getFirst().bootstrap());
     }
 
     private <A extends AutoCloseable> A running(A application) {

@@ -1,5 +1,8 @@
 package io.millrace.acceptance;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,8 +48,12 @@ final class RunningClient implements AutoCloseable {
     ///
     /// @param burst how many records it sends, up to 20 times a second
     static RunningClient producer(String bootstrap, String topic, String name, int burst) {
+        return producer(ClientAccess.plaintext(bootstrap), topic, name, burst);
+    }
+
+    static RunningClient producer(ClientAccess cluster, String topic, String name, int burst) {
         return new RunningClient(name, client -> {
-            try (var producer = newProducer(Map.of("bootstrap.servers", bootstrap, "batch.size", 1_024))) {
+            try (var producer = newProducer(cluster.settings(Map.of("batch.size", 1_024)))) {
                 for (int next = 0; !client.isStopping; next += burst)
                     client.values.addAll(client.send(producer, topic, next, burst));
             }
@@ -55,8 +62,12 @@ final class RunningClient implements AutoCloseable {
 
     /// A producer with the topic's name as its transactional id, which aborts every third transaction.
     static RunningClient transactionalProducer(String bootstrap, String topic, String name) {
+        return transactionalProducer(ClientAccess.plaintext(bootstrap), topic, name);
+    }
+
+    static RunningClient transactionalProducer(ClientAccess cluster, String topic, String name) {
         return new RunningClient(name, client -> {
-            try (var producer = newProducer(Map.of("bootstrap.servers", bootstrap, "transactional.id", topic))) {
+            try (var producer = newProducer(cluster.settings(Map.of("transactional.id", topic)))) {
                 producer.initTransactions();
                 for (int round = 0; !client.isStopping; round++) {
                     Thread.sleep(PAUSE.multipliedBy(3)); // transactions take much processor time
@@ -75,9 +86,11 @@ final class RunningClient implements AutoCloseable {
 
     /// A member of a group that commits after each poll.
     static RunningClient consumer(String bootstrap, String group, String... topics) {
-        var settings = Map.<String, Object>of(
-                "bootstrap.servers",
-                bootstrap,
+        return consumer(ClientAccess.plaintext(bootstrap), group, topics);
+    }
+
+    static RunningClient consumer(ClientAccess cluster, String group, String... topics) {
+        var settings = cluster.settings(Map.of(
                 "group.id",
                 group,
                 "auto.offset.reset",
@@ -85,8 +98,8 @@ final class RunningClient implements AutoCloseable {
                 "enable.auto.commit",
                 false,
                 "isolation.level",
-                "read_committed");
-        return new RunningClient(group + " at " + bootstrap, client -> {
+                "read_committed"));
+        return new RunningClient(group + " at " + cluster.bootstrap(), client -> {
             try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
                 consumer.subscribe(List.of(topics));
                 while (!client.isStopping) {
@@ -94,6 +107,17 @@ final class RunningClient implements AutoCloseable {
                     if (!records.isEmpty()) consumer.commitSync();
                     for (var record : records) client.values.add(record.value());
                 }
+            }
+        });
+    }
+
+    /// Appends `line-0`, `line-1` and so on to a file, for a connector.
+    static RunningClient fileWriter(Path file) {
+        return new RunningClient("the writer of " + file, client -> {
+            for (int next = 0; !client.isStopping; next++) {
+                Files.writeString(file, "line-" + next + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                client.values.add("line-" + next);
+                Thread.sleep(PAUSE);
             }
         });
     }
