@@ -106,28 +106,28 @@ class LinkMutationTest {
                         "link.cluster.GroupRequests",
                         "isActive",
                         new ReturnValue(false),
-                        1),
+                        7),
                 new Mutation(
                         "create a topic here while the link forwards",
                         "K11",
                         "link.sync.ForwardedCreation",
                         "linkOf",
                         new RemoveCall("matches"),
-                        1),
+                        11),
                 new Mutation(
                         "apply the start time to later topics and partitions",
                         "K11",
                         "metadata.image.Link",
                         "startOffset",
                         new ReturnValue(Long.MAX_VALUE),
-                        1),
+                        31),
                 new Mutation(
                         "stay idle after a pause",
                         "K4 K9 K11",
                         "link.duty.LinkDuties",
                         "onMetadataUpdate",
                         new RemoveCall("isPaused"),
-                        1),
+                        31),
                 new Mutation(
                         "leave the log start behind", "K9", "replica.MirrorLog", "advanceStart", new EmptyBody(), 6),
                 new Mutation(
