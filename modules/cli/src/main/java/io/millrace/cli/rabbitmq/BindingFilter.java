@@ -2,13 +2,17 @@ package io.millrace.cli.rabbitmq;
 
 import io.millrace.cli.rabbitmq.Definitions.Binding;
 import io.millrace.json.JsonValue;
+import io.millrace.json.JsonValue.JsonArray;
 import io.millrace.json.JsonValue.JsonNull;
 import io.millrace.json.JsonValue.JsonNumber;
+import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValue.JsonString;
+import io.millrace.json.JsonValues;
 import io.millrace.model.link.BridgeHeaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Writes the bindings between one exchange and one queue as the filter of a view.
@@ -16,6 +20,9 @@ final class BindingFilter {
 
     /// The types of exchanges whose routing a filter can express.
     static final Set<String> TYPES = Set.of("direct", "fanout", "topic", "headers");
+
+    /// How RabbitMQ exports an argument without a value, which asks only that the header exists.
+    static final JsonValue EXPORTED_VOID = new JsonString("undefined");
 
     /// Stands for a condition that every record meets.
     private static final String ALWAYS = "";
@@ -71,9 +78,48 @@ final class BindingFilter {
 
     private static String ofHeader(String name, JsonValue value) {
         var header = '"' + BridgeHeaders.toRecord(name).replace("\"", "\"\"") + '"';
-        if (value instanceof JsonNull) return "EXISTS " + header;
-        return header + " = "
-                + (value instanceof JsonNumber(var number) ? number.toPlainString() : quote(Definitions.text(value)));
+        if (isVoid(value)) return "EXISTS " + header;
+        // RabbitMQ takes an empty array and an empty table for the same
+        if (JsonValues.print(value).matches("\\[]|\\{}")) return header + " IN ('[]', '{}')";
+        // an export does not tell whether a fraction has 32 or 64 bits
+        var literals = Stream.of(literal(value, false), literal(value, true))
+                .distinct()
+                .toList();
+        return header
+                + (literals.size() == 1 ? " = " + literals.getFirst() : " IN (" + String.join(", ", literals) + ")");
+    }
+
+    private static String literal(JsonValue value, boolean prefersFloat) {
+        var text = Definitions.text(asInRecord(value, prefersFloat));
+        // the numbers of filters have no exponents
+        return value instanceof JsonNumber && !text.contains("E") ? text : quote(text);
+    }
+
+    /// A bridge writes single values as strings, also in arrays and tables, and sorts tables.
+    private static JsonValue asInRecord(JsonValue value, boolean prefersFloat) {
+        if (isVoid(value)) return new JsonNull();
+        if (value instanceof JsonArray(var items))
+            return new JsonArray(
+                    items.stream().map(item -> asInRecord(item, prefersFloat)).toList());
+        if (value instanceof JsonObject(var members)) {
+            var sorted = new TreeMap<>(members);
+            sorted.replaceAll((_, member) -> asInRecord(member, prefersFloat));
+            return new JsonObject(sorted);
+        }
+        if (!(value instanceof JsonNumber(var number)) || number.scale() == 0)
+            return new JsonString(Definitions.text(value));
+        boolean isFloat = prefersFloat && number.floatValue() == number.doubleValue();
+        return new JsonString(isFloat ? Float.toString(number.floatValue()) : Double.toString(number.doubleValue()));
+    }
+
+    private static boolean isVoid(JsonValue value) {
+        return value instanceof JsonNull || value.equals(EXPORTED_VOID);
+    }
+
+    /// Whether the binding compares a header with bytes that are no text, which no filter can.
+    static boolean hasBinaryValue(Binding binding) {
+        return binding.arguments().values().stream()
+                .anyMatch(value -> Definitions.text(value).contains("Not UTF-8, base64 is: "));
     }
 
     private static String quote(String text) {

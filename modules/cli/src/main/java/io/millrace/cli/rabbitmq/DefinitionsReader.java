@@ -47,8 +47,9 @@ final class DefinitionsReader {
             "topic");
 
     /// The names of what bridges declare, which an export during the move has.
-    private static final Predicate<String> IS_OF_BRIDGE =
-            Pattern.compile("millrace\\..+\\.(refused|[\\w-]{22}(\\.dropped)?)").asMatchPredicate();
+    private static final Predicate<String> IS_OF_BRIDGE = Pattern.compile(
+                    "millrace\\..+\\.(refused|via|[\\w-]{22}(\\.(dropped|classic|probe))?)")
+            .asMatchPredicate();
 
     private final JsonObject document;
     private final String virtualHost;

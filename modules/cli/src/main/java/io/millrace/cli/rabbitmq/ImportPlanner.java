@@ -83,6 +83,11 @@ final class ImportPlanner {
                     .computeIfAbsent(binding.source(), _ -> new ArrayList<>())
                     .add(binding);
             boundQueues(binding.source()).add(binding.destination());
+            if (binding.arguments().containsValue(BindingFilter.EXPORTED_VOID))
+                differs(
+                        "binding",
+                        name,
+                        "a header with any value matches \"undefined\", since RabbitMQ exports a missing value as this text");
         }
     }
 
@@ -138,6 +143,11 @@ final class ImportPlanner {
                                 .formatted(exchange.name(), exchange.routing()));
             if (boundQueues(exchange.name()).headSet(queue).size() >= MAX_VIEWS)
                 return fail(name, "topic %s can have only %d views".formatted(topic, MAX_VIEWS));
+            if (exchange.routing().equals("headers")
+                    && bound.getValue().stream().anyMatch(BindingFilter::hasBinaryValue))
+                return fail(
+                        name,
+                        "a binding to %s has a binary value, and filters compare only text".formatted(exchange.name()));
             var filter = BindingFilter.of(view, exchange.routing(), bound.getValue());
             if (HeaderFilter.parse(filter) instanceof HeaderFilter.Result.Invalid(var message))
                 return fail(

@@ -110,11 +110,25 @@ class ImportPlannerTest {
     @Test
     void whatBridgesAndRabbitMqDeclareIsLeftOut() {
         var plan = plan("""
-                {'exchanges':[{'name':'amq.rabbitmq.log','type':'topic'},{'name':'millrace.a.refused','type':'fanout'}],
-                 'queues':[{'name':'millrace.a.refused'},{'name':'SHADOW'},{'name':'SHADOW.dropped'}],
+                {'exchanges':[{'name':'amq.rabbitmq.log','type':'topic'},{'name':'millrace.a.refused','type':'fanout'},
+                              {'name':'millrace.0123456789abcdef.via','type':'fanout'}],
+                 'queues':[{'name':'millrace.a.refused'},{'name':'SHADOW'},{'name':'SHADOW.dropped'},
+                           {'name':'SHADOW.classic'},{'name':'SHADOW.probe'}],
                  'bindings':[{'source':'amq.topic','destination':'SHADOW'}]}""".replace("SHADOW", "millrace.a." + new Uuid(7, -7)));
 
         assertEquals(new ImportPlan(List.of(), List.of(), List.of()), plan);
+    }
+
+    @Test
+    void headersAreComparedAsABridgeWritesThem() {
+        var plan = plan("""
+                {'queues':[{'name':'q'},{'name':'binary'}],
+                 'bindings':[{'source':'amq.match','destination':'q','arguments':{'a':'undefined','b':[1,true],'c':1.0e10}},
+                             {'source':'amq.match','destination':'binary','arguments':{'a':'Not UTF-8, base64 is: /w=='}}]}""");
+
+        var view = plan.queues().getFirst().views().getFirst().detail();
+        assertTrue(view.endsWith("(EXISTS \"a\" AND \"b\" = '[\"1\",\"true\"]' AND \"c\" = '1.0E10')"), view);
+        assertReports(plan, "failed   queue binary", "differs  binding amq.match -> q");
     }
 
     @Test
