@@ -171,16 +171,17 @@ class RabbitFaultsScenario {
         commands.produce("picky", List.of("a", "b", "x".repeat(RabbitServer.MAX_MESSAGE_BYTES + 1), "c"));
         commands.run("produce picky long-key --header routing-key=" + "k".repeat(256));
         commands.run("produce picky invalid-header --header CC=text");
+        commands.run("produce picky invalid-number --header n=NaN --header amqp-types={\"n\":\"double\"}");
         commands.run("produce picky d");
         commands.createLink("picky", "--publish picky");
-        commands.awaitStatus("picky", "4 carried", "dead letters: 3");
+        commands.awaitStatus("picky", "4 carried", "dead letters: 4");
         assertEquals(Set.of("a", "b", "c", "d"), Set.copyOf(rabbit.takeBodies("picky", 4)));
 
         rabbit.channel().queueUnbind("picky", "picky", "");
         commands.run("produce picky unroutable");
-        commands.awaitStatus("picky", "dead letters: 4", "has no queue for it");
+        commands.awaitStatus("picky", "dead letters: 5", "has no queue for it");
         rabbit.channel().queueBind("picky", "picky", "");
-        Await.until("four dead letters", () -> commands.values("dlq.link.picky").size() == 4);
+        Await.until("five dead letters", () -> commands.values("dlq.link.picky").size() == 5);
         commands.run("queue redrive link.picky");
         assertEquals(List.of("unroutable"), rabbit.takeBodies("picky", 1));
     }
@@ -203,10 +204,7 @@ class RabbitFaultsScenario {
     void anOverflowDuringAPauseIsReportedAndFailsNoPublisher() throws Exception {
         declare("flood");
         commands.createLink("flood", "--shadow flood --binding-key # --shadow-limit 10");
-        var shadow = rabbit.control("list_queues", "name").stream()
-                .filter(name -> name.matches("millrace\\.flood\\.[^.]+"))
-                .findFirst()
-                .orElseThrow();
+        var shadow = rabbit.shadowQueue("flood");
         commands.run("link pause flood");
         Await.until("the pause", () -> rabbit.channel().consumerCount(shadow) == 0);
         rabbit.publish("flood", "", bodies("f", 100, 0));
@@ -214,7 +212,7 @@ class RabbitFaultsScenario {
         commands.awaitStatus("flood", "10 carried", "has overflowed");
         assertEquals(100, rabbit.channel().messageCount("flood"));
 
-        rabbit.channel().queuePurge(shadow + ".dropped");
+        rabbit.channel().queueDelete(shadow + ".dropped");
         commands.awaitStatus("flood", NO_TROUBLES);
         rabbit.channel().queueDelete(shadow);
         commands.awaitStatus("flood", "is declared again");

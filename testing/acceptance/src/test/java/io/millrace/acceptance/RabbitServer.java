@@ -80,7 +80,9 @@ final class RabbitServer implements AutoCloseable {
         environment.put("RABBITMQ_PID_FILE", file("pid").toString());
         environment.put(
                 "RABBITMQ_ENABLED_PLUGINS_FILE",
-                Files.writeString(file("plugins"), "[rabbitmq_auth_mechanism_ssl].")
+                Files.writeString(
+                                file("plugins"),
+                                "[rabbitmq_auth_mechanism_ssl, rabbitmq_consistent_hash_exchange, rabbitmq_random_exchange].")
                         .toString());
         portMapper = run("epmd");
         server = run("rabbitmq-server");
@@ -140,6 +142,14 @@ final class RabbitServer implements AutoCloseable {
         } catch (ConnectException _) {
             return Optional.empty();
         }
+    }
+
+    /// The name of the quorum queue of a shadow.
+    String shadowQueue(String link) {
+        return control("list_queues", "name").stream()
+                .filter(name -> name.matches("millrace\\." + link + "\\.[^.]+"))
+                .findFirst()
+                .orElseThrow();
     }
 
     void declareQueue(String queue) throws IOException {

@@ -17,7 +17,8 @@ public interface Bridges {
     /// @return a [LinkAnswer.Plan], or [LinkAnswer.Failed]
     Promise<LinkAnswer> plan(String name, LinkSpec spec, SourceConfig config, Loop loop);
 
-    /// Starts a bridge. It is stopped when its link changes or is paused, or another node becomes responsible.
+    /// Starts a bridge. It is stopped when its link changes, or another node becomes responsible. The bridge of a
+    /// paused link carries nothing, and only keeps its shadow from harming RabbitMQ.
     Running start(Link link, SourceConfig config);
 
     /// The link is deleted: removes what its bridge has created in RabbitMQ.

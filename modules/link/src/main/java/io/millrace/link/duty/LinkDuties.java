@@ -102,7 +102,7 @@ public final class LinkDuties {
                 link.name(),
                 link.spec().from(),
                 link.isPaused() ? ", which is paused" : "");
-        var duty = link.isPaused()
+        var duty = link.isPaused() && !link.spec().isBridge()
                 ? new Idle(new LinkReport.Findings("", List.of(), null))
                 : link.spec().isBridge() ? startBridge(link) : startMirrors(link);
         return new Running(link, duty, new LinkGauges(cluster, link, duty));

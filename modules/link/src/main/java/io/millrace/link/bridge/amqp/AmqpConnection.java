@@ -108,6 +108,12 @@ final class AmqpConnection implements AutoCloseable {
         return current;
     }
 
+    /// The next call opens another channel.
+    void closeChannel() throws IOException {
+        if (channel != null) channel.abort();
+        channel = null;
+    }
+
     /// The next call connects again.
     void disconnect() {
         channel = null;

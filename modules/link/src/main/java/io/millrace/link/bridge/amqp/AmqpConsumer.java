@@ -6,23 +6,27 @@ import io.millrace.link.bridge.message.AmqpMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The queue that an inbound bridge reads. One thread uses it, and any thread may ask for figures or close it.
+/// The queues that an inbound bridge reads. One thread uses it, and any thread may ask for figures or close it.
 public final class AmqpConsumer implements InboundFlow.Source, AutoCloseable {
 
     private final AmqpEndpoint endpoint;
     private final String link;
     private final AmqpTopology topology;
+    private final Supplier<List<String>> queues;
     private final AmqpPublisher refused;
 
     /// Null until the next poll. Other threads count its deliveries, and close it.
     private volatile @Nullable Subscription subscription;
 
-    public AmqpConsumer(AmqpEndpoint endpoint, String link, AmqpTopology topology) {
+    /// @param queues those with older messages first. The first is consumed at once, and the others when it is idle
+    public AmqpConsumer(AmqpEndpoint endpoint, String link, AmqpTopology topology, Supplier<List<String>> queues) {
         this.endpoint = endpoint;
         this.link = link;
         this.topology = topology;
+        this.queues = queues;
         this.refused = new AmqpPublisher(endpoint, link, topology.refusedQueue(), true);
     }
 
@@ -31,12 +35,14 @@ public final class AmqpConsumer implements InboundFlow.Source, AutoCloseable {
         try {
             var current = subscription;
             if (current == null) {
-                topology.prepare();
                 current = new Subscription(endpoint, link);
                 subscription = current;
-                current.start(topology.consumedQueue());
             }
-            return current.poll(maxBytes);
+            var names = queues.get();
+            if (!names.isEmpty()) current.consume(names.getFirst());
+            var deliveries = current.poll(maxBytes);
+            if (deliveries.isEmpty()) for (var queue : names) current.consume(queue);
+            return deliveries;
         } catch (AmqpException e) {
             unsubscribe();
             throw e;

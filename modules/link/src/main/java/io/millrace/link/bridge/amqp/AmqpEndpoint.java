@@ -59,7 +59,7 @@ public record AmqpEndpoint(
     /// A factory whose connections go here, and log in.
     ConnectionFactory newFactory() {
         var settings = config.values();
-        var factory = new ConnectionFactory();
+        var factory = WrappingFrameHandler.newFactory();
         factory.setHost(host);
         factory.setPort(port);
         factory.setVirtualHost(virtualHost);

@@ -49,15 +49,28 @@ public final class AmqpException extends IOException {
 
     /// Whether RabbitMQ has sent a message that is too large for this node. The library has no type for that.
     public boolean isOversizedDelivery() {
-        return String.valueOf(getMessage()).contains("Message body is too large");
+        return mentions("Message body is too large");
     }
 
     boolean isOfChannel() {
         return replyCode != OF_CONNECTION;
     }
 
-    /// Whether RabbitMQ objects to a message itself, for example to its size.
-    boolean isInvalidMessage() {
+    boolean isForbidden() {
+        return replyCode == AMQP.ACCESS_REFUSED;
+    }
+
+    /// Whether RabbitMQ objects to a message or to arguments, for example to a size.
+    boolean isInvalid() {
         return replyCode == AMQP.PRECONDITION_FAILED;
+    }
+
+    /// Whether a topic permission forbids a routing key. Other keys may be allowed.
+    boolean isForbiddenKey() {
+        return isForbidden() && mentions("access to topic '");
+    }
+
+    boolean mentions(String text) {
+        return String.valueOf(getMessage()).contains(text);
     }
 }

@@ -9,7 +9,9 @@ import io.millrace.link.bridge.flow.Outcome;
 import io.millrace.link.bridge.flow.PublisherConfirms;
 import io.millrace.link.bridge.message.AmqpMessage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
 
@@ -60,6 +62,23 @@ public final class AmqpPublisher implements OutboundFlow.Target, AutoCloseable {
         return outcomes;
     }
 
+    /// Publishes a text on a channel of its own, and returns whether it is accepted. A quorum queue tells a new
+    /// channel at once that it is full.
+    ///
+    /// @throws IOException if it is neither confirmed nor rejected
+    boolean offer(String text) throws IOException, InterruptedException {
+        var message = new AmqpMessage("", Map.of(), Map.of(), ByteBuffer.wrap(Utils.utf8(text)));
+        var outcome = publish(List.of(message)).getFirst();
+        connection.closeChannel();
+        return switch (outcome) {
+            case Outcome.Stored() -> true;
+            case Outcome.Unconfirmed _ when outcome.equals(NACKED) -> false;
+            case Outcome.Unconfirmed(var reason) -> throw new IOException(reason);
+            case Outcome.Refused(var reason) -> throw new IOException(reason);
+            case Outcome.Returned() -> throw new IOException("RabbitMQ has no queue " + target);
+        };
+    }
+
     private static void listen(Channel channel, PublisherConfirms confirms) {
         channel.clearConfirmListeners();
         channel.addConfirmListener(
@@ -67,8 +86,8 @@ public final class AmqpPublisher implements OutboundFlow.Target, AutoCloseable {
                 (tag, isMultiple) -> confirms.onOutcome(tag, isMultiple, NACKED));
         channel.clearReturnListeners();
         channel.addReturnListener(returned -> {
-            var headers = returned.getProperties().getHeaders();
-            if (headers != null && headers.get(LibraryMessages.TAG) instanceof Long tag)
+            var message = ContentHeaders.read(returned.getRoutingKey(), returned.getProperties(), returned.getBody());
+            if (message.headers().get(ContentHeaders.TAG) instanceof Long tag)
                 confirms.onOutcome(tag, false, new Outcome.Returned());
             else confirms.onClosed(new Outcome.Refused("RabbitMQ has returned it"));
         });
@@ -81,7 +100,7 @@ public final class AmqpPublisher implements OutboundFlow.Target, AutoCloseable {
         var sent = losesKey ? message.withHeader(ORIGINAL_KEY, message.routingKey()) : message;
         // the default exchange would take these routing keys for the names of further queues
         if (!isExchange) sent = sent.withoutHeaders(List.of("CC", "BCC"));
-        var properties = LibraryMessages.propertiesOf(sent, channel.getNextPublishSeqNo());
+        var properties = ContentHeaders.propertiesOf(sent, channel.getNextPublishSeqNo());
         channel.basicPublish(isExchange ? target : "", key, true, properties, Utils.toArray(message.body()));
     }
 
@@ -89,7 +108,7 @@ public final class AmqpPublisher implements OutboundFlow.Target, AutoCloseable {
     private Outcome outcomeOf(Exception thrown) {
         var failure = connection.explain(thrown);
         var reason = String.valueOf(failure.getMessage());
-        return failure.isInvalidMessage() || thrown instanceof IllegalArgumentException
+        return failure.isInvalid() || failure.isForbiddenKey() || thrown instanceof IllegalArgumentException
                 ? new Outcome.Refused(reason)
                 : new Outcome.Unconfirmed(reason);
     }

@@ -10,8 +10,10 @@ import io.millrace.link.bridge.flow.InboundFlow;
 import io.millrace.link.bridge.message.AmqpMessage;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -20,18 +22,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Consumes a queue on one channel of one connection, and ends with either. The library's threads add deliveries,
+/// Consumes queues on one channel of one connection, and ends with either. The library's threads add deliveries,
 /// and the thread of the flow takes them.
 ///
 /// RabbitMQ limits only the number of deliveries. So the socket is not read while too many bytes wait here.
 final class Subscription implements TrafficListener, AutoCloseable {
 
     private static final int PREFETCH = 500;
+    private static final int MAX_QUEUES = 2;
     private static final int MAX_BUFFERED_BYTES = 8 << 20;
     private static final long POLL_MS = 500;
 
     private final AmqpConnection connection;
-    private final BlockingQueue<InboundFlow.Delivery> deliveries = new ArrayBlockingQueue<>(PREFETCH);
+    private final BlockingQueue<InboundFlow.Delivery> deliveries = new ArrayBlockingQueue<>(MAX_QUEUES * PREFETCH);
+    private final Set<String> queues = new HashSet<>();
     private final Semaphore freeBytes = new Semaphore(MAX_BUFFERED_BYTES);
     private final AtomicInteger unacknowledged = new AtomicInteger();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
@@ -40,7 +44,9 @@ final class Subscription implements TrafficListener, AutoCloseable {
         connection = new AmqpConnection(endpoint, "millrace " + link + " consumer", this);
     }
 
-    void start(String queue) throws AmqpException {
+    /// Does nothing if the queue is consumed already.
+    void consume(String queue) throws AmqpException {
+        if (!queues.add(queue)) return;
         connection.call(channel -> {
             channel.basicQos(PREFETCH);
             return channel.basicConsume(
@@ -75,7 +81,8 @@ final class Subscription implements TrafficListener, AutoCloseable {
 
     private void onDelivery(Channel channel, Delivery delivery) {
         var envelope = delivery.getEnvelope();
-        var message = LibraryMessages.read(envelope.getRoutingKey(), delivery.getProperties(), delivery.getBody());
+        var message = ContentHeaders.read(envelope.getRoutingKey(), delivery.getProperties(), delivery.getBody())
+                .withoutHeaders(List.of(ContentHeaders.TAG));
         unacknowledged.incrementAndGet();
         if (failure.get() == null
                 && !deliveries.offer(new TaggedDelivery(envelope.getDeliveryTag(), this, channel, message)))

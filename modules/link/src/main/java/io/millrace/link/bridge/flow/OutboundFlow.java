@@ -6,8 +6,10 @@ import io.millrace.client.share.LeasedMessage;
 import io.millrace.client.share.Receipt;
 import io.millrace.link.bridge.message.AmqpMessage;
 import io.millrace.link.bridge.message.MessageMapping;
+import io.millrace.link.bridge.message.Place;
 import io.millrace.model.link.BridgeHeaders;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,27 +44,42 @@ public final class OutboundFlow implements Flow {
         List<Outcome> publish(List<AmqpMessage> messages) throws IOException, InterruptedException;
     }
 
+    /// The other names of the exchange. Each node of RabbitMQ may call its cluster by another name.
+    public interface Aliases {
+
+        /// Whether the place with this [Place#id] is the exchange.
+        boolean contains(int placeId) throws IOException;
+    }
+
     private record Job(Receipt receipt, AmqpMessage message) {}
 
     private final Source source;
     private final Target target;
     private final Route route;
+    private final Aliases aliases;
     private final FlowCounts counts;
+    private final PublishWindow window = new PublishWindow();
+    private final ArrayDeque<LeasedMessage> received = new ArrayDeque<>();
     private final PendingBatch<Job> batch = new PendingBatch<>();
     private final List<Receipt> accepted = new ArrayList<>();
     private final List<Receipt> rejected = new ArrayList<>();
 
-    public OutboundFlow(Source source, Target target, Route route, FlowCounts counts) {
+    public OutboundFlow(Source source, Target target, Route route, Aliases aliases, FlowCounts counts) {
         this.source = source;
         this.target = target;
         this.route = route;
+        this.aliases = aliases;
         this.counts = counts;
     }
 
     @Override
     public void step(long maxBytes) throws IOException, InterruptedException {
         target.requireReady();
-        if (batch.isEmpty()) for (var leased : source.receive(maxBytes)) add(leased);
+        if (batch.isEmpty() && received.isEmpty()) received.addAll(source.receive(maxBytes));
+        while (!received.isEmpty()) {
+            add(received.getFirst()); // may have to ask RabbitMQ, and fail
+            received.removeFirst();
+        }
         try {
             batch.send(this::publish, this::finish);
         } finally {
@@ -71,9 +88,9 @@ public final class OutboundFlow implements Flow {
         }
     }
 
-    private void add(LeasedMessage leased) {
+    private void add(LeasedMessage leased) throws IOException {
         var job = new Job(leased.receipt(), MessageMapping.toMessage(leased.message()));
-        if (route.isEcho(job.message()) || (route.isCopy() && isForOneQueue(leased.message()))) {
+        if (route.isCopy() && (isForOneQueue(leased.message()) || isEcho(job.message()))) {
             counts.onSkipped();
             accepted.add(job.receipt());
         } else if (route.isCircling(job.message())) {
@@ -83,6 +100,12 @@ public final class OutboundFlow implements Flow {
         }
     }
 
+    private boolean isEcho(AmqpMessage message) throws IOException {
+        if (route.isEcho(message)) return true;
+        for (int placeId : Place.idsVisitedBy(message)) if (aliases.contains(placeId)) return true;
+        return false;
+    }
+
     /// An exchange would route such a record to other queues as well.
     private static boolean isForOneQueue(StoredMessage record) {
         for (var header : record.headers()) if (header.key().equals(BridgeHeaders.TO_QUEUE)) return true;
@@ -90,8 +113,13 @@ public final class OutboundFlow implements Flow {
     }
 
     private List<Outcome> publish(List<Job> jobs) throws IOException, InterruptedException {
-        return target.publish(
-                jobs.stream().map(job -> route.from().stamp(job.message())).toList());
+        var messages = jobs.stream().map(Job::message).toList();
+        var outcomes = target.publish(messages.stream()
+                .limit(window.size(messages))
+                .map(route.from()::stamp)
+                .toList());
+        window.onOutcomes(messages, outcomes);
+        return outcomes;
     }
 
     private void finish(Job job, @Nullable String refusal) {

@@ -11,7 +11,7 @@ final class PendingBatch<T> {
 
     interface Sender<T> {
 
-        /// Returns an outcome for each message.
+        /// Sends at least the first message, and returns an outcome for each that it has sent.
         List<Outcome> send(List<T> messages) throws IOException, InterruptedException;
     }
 
@@ -42,11 +42,11 @@ final class PendingBatch<T> {
             var sent = List.copyOf(isSearching ? pending.subList(0, 1) : pending);
             var outcomes = sender.send(sent);
             String failure = null;
-            for (int i = 0; i < sent.size(); i++) {
+            for (int i = 0; i < outcomes.size(); i++) {
                 switch (outcomes.get(i)) {
                     case Outcome.Stored() -> finish(sent.get(i), null, finisher);
                     case Outcome.Returned() -> finish(sent.get(i), "RabbitMQ has no queue for it", finisher);
-                    case Outcome.Refused(var reason) when sent.size() == 1 -> finish(sent.get(i), reason, finisher);
+                    case Outcome.Refused(var reason) when outcomes.size() == 1 -> finish(sent.get(i), reason, finisher);
                     case Outcome.Refused _ -> isSearching = true;
                     case Outcome.Unconfirmed(var reason) -> failure = reason;
                 }

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A message of AMQP 0-9-1. Nobody changes its parts.
 ///
-/// @param properties as texts; numbers are decimal
+/// @param properties as strings, or as buffers if they are not UTF-8; numbers are decimal strings
 /// @param headers    their values are null, of a [FieldType], or lists and maps of such values
 public record AmqpMessage(
         String routingKey,
-        Map<AmqpProperty, String> properties,
+        Map<AmqpProperty, Object> properties,
         Map<String, @Nullable Object> headers,
         ByteBuffer body) {
 

@@ -4,7 +4,7 @@ import io.millrace.model.link.BridgeHeaders;
 import io.millrace.model.record.TimeToLive;
 import java.util.Locale;
 
-/// The properties of a message in AMQP 0-9-1, apart from its headers.
+/// The properties of a message in AMQP 0-9-1, apart from its headers, in their order on the wire.
 public enum AmqpProperty {
     CONTENT_TYPE,
     CONTENT_ENCODING,
@@ -15,7 +15,7 @@ public enum AmqpProperty {
     /// In milliseconds.
     EXPIRATION,
     MESSAGE_ID,
-    /// In seconds since 1970.
+    /// In seconds since 1970, unsigned.
     TIMESTAMP,
     TYPE,
     USER_ID,

@@ -2,7 +2,6 @@ package io.millrace.link.bridge.message;
 
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.Base64;
 import org.apache.kafka.common.utils.Utils;
 
@@ -33,7 +32,7 @@ enum FieldType {
             case Float _ -> FLOAT;
             case Double _ -> DOUBLE;
             case BigDecimal _ -> DECIMAL;
-            case Instant _ -> TIMESTAMP;
+            case AmqpTimestamp _ -> TIMESTAMP;
             case ByteBuffer _ -> BYTES;
             default -> STRING;
         };
@@ -57,7 +56,7 @@ enum FieldType {
             case FLOAT -> Float.valueOf(text);
             case DOUBLE -> Double.valueOf(text);
             case DECIMAL -> text.length() <= MAX_DECIMAL_LENGTH ? new BigDecimal(text) : text;
-            case TIMESTAMP -> Instant.parse(text);
+            case TIMESTAMP -> AmqpTimestamp.parse(text);
             case BYTES -> ByteBuffer.wrap(Base64.getDecoder().decode(text));
         };
     }

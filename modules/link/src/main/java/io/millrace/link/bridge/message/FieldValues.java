@@ -28,7 +28,8 @@ public final class FieldValues {
 
     private FieldValues() {}
 
-    static byte[] encode(Object value) {
+    /// The bytes that stand for a value in the header of a record.
+    public static byte[] encode(Object value) {
         if (value instanceof ByteBuffer bytes) return Utils.toArray(bytes);
         var json = toJson(value, FieldType::format);
         return Utils.utf8(json instanceof JsonString(var text) ? text : JsonValues.print(json));

@@ -8,6 +8,7 @@ import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValues;
 import io.millrace.model.link.BridgeHeaders;
 import io.millrace.model.record.TimeToLive;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -33,6 +34,7 @@ public final class MessageMapping {
     private static final String PERSISTENT = "2";
     private static final int MAX_OCTET = 255;
     private static final Pattern NUMBER = Pattern.compile("\\d{1,15}");
+    private static final Pattern LONG_NUMBER = Pattern.compile("\\d{1,20}");
 
     private MessageMapping() {}
 
@@ -41,7 +43,8 @@ public final class MessageMapping {
         var headers = new ArrayList<Header>();
         headers.add(new RecordHeader(BridgeHeaders.ROUTING_KEY, Utils.utf8(message.routingKey())));
         message.properties()
-                .forEach((property, text) -> headers.add(new RecordHeader(property.header(), Utils.utf8(text))));
+                .forEach((property, value) ->
+                        headers.add(new RecordHeader(property.header(), FieldValues.encode(value))));
         var types = new TreeMap<String, JsonValue>();
         ByteBuffer key = null;
         for (var header : message.headers().entrySet()) {
@@ -69,11 +72,12 @@ public final class MessageMapping {
         var types =
                 text(remaining.remove(TYPES)).map(MessageMapping::parseTypes).orElse(Map.of());
 
-        var properties = new EnumMap<AmqpProperty, String>(AmqpProperty.class);
+        var properties = new EnumMap<AmqpProperty, Object>(AmqpProperty.class);
         properties.put(AmqpProperty.DELIVERY_MODE, PERSISTENT);
         for (var property : AmqpProperty.values()) {
-            text(remaining.get(property.header()))
-                    .flatMap(text -> asProperty(property, text))
+            Optional.ofNullable(remaining.get(property.header()))
+                    .map(Header::value)
+                    .flatMap(bytes -> asProperty(property, bytes))
                     .ifPresent(value -> {
                         properties.put(property, value);
                         remaining.remove(property.header());
@@ -89,15 +93,18 @@ public final class MessageMapping {
         return new AmqpMessage(routingKey, properties, headers, body == null ? ByteBuffer.allocate(0) : body);
     }
 
-    private static Optional<String> asProperty(AmqpProperty property, String text) {
+    private static Optional<?> asProperty(AmqpProperty property, byte[] bytes) {
+        var text = Utils.utf8(bytes);
         var value = Optional.of(text);
         var number = value.filter(NUMBER.asMatchPredicate());
         return switch (property) {
             case DELIVERY_MODE, PRIORITY -> number.filter(digits -> Long.parseLong(digits) <= MAX_OCTET);
-            case TIMESTAMP -> number;
+            case TIMESTAMP ->
+                value.filter(LONG_NUMBER.asMatchPredicate())
+                        .filter(digits -> new BigInteger(digits).bitLength() <= Long.SIZE);
             case EXPIRATION -> number.or(() -> DurationText.parse(text).map(time -> Long.toString(time.toMillis())));
             case CONTENT_TYPE, CONTENT_ENCODING, CORRELATION_ID, REPLY_TO, MESSAGE_ID, TYPE, USER_ID, APP_ID ->
-                value.filter(_ -> Utils.utf8Length(text) <= MAX_OCTET);
+                Optional.of(FieldValues.untyped(bytes)).filter(_ -> bytes.length <= MAX_OCTET);
         };
     }
 

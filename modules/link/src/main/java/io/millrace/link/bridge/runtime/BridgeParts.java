@@ -4,6 +4,7 @@ import io.millrace.client.KafkaSession;
 import io.millrace.link.bridge.amqp.AmqpEndpoint;
 import io.millrace.link.bridge.amqp.AmqpException;
 import io.millrace.link.bridge.amqp.AmqpTopology;
+import io.millrace.link.bridge.amqp.ShadowQueues;
 import io.millrace.link.bridge.flow.FlowCounts;
 import io.millrace.link.bridge.flow.Route;
 import io.millrace.link.bridge.message.Place;
@@ -11,15 +12,18 @@ import io.millrace.model.link.BridgeSpec;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.SourceConfig;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// What both directions of a bridge are made of. Creating it opens no connection.
 ///
-/// @param link its name
+/// @param link   its name
+/// @param shadow null in other modes
 record BridgeParts(
         String link,
         BridgeSpec spec,
         AmqpEndpoint endpoint,
         AmqpTopology topology,
+        @Nullable ShadowQueues shadow,
         KafkaSession kafka,
         FlowCounts counts) {
 
@@ -27,8 +31,10 @@ record BridgeParts(
     static BridgeParts of(String link, Uuid id, LinkSpec linkSpec, SourceConfig config, KafkaSession kafka) {
         var spec = BridgeSpec.parse(linkSpec.bridge());
         var endpoint = AmqpEndpoint.parse(linkSpec.from(), config);
-        return new BridgeParts(
-                link, spec, endpoint, new AmqpTopology(endpoint, link, id, spec), kafka, new FlowCounts());
+        var topology = new AmqpTopology(endpoint, link, spec);
+        var shadow =
+                spec.mode() == BridgeSpec.Mode.SHADOW ? new ShadowQueues(endpoint, link, id, spec, topology) : null;
+        return new BridgeParts(link, spec, endpoint, topology, shadow, kafka, new FlowCounts());
     }
 
     Direction newDirection() {

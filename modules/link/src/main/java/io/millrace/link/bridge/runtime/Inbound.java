@@ -1,11 +1,15 @@
 package io.millrace.link.bridge.runtime;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.link.bridge.amqp.AmqpConsumer;
 import io.millrace.link.bridge.amqp.AmqpTopology;
+import io.millrace.link.bridge.amqp.ExchangeAliases;
+import io.millrace.link.bridge.amqp.ShadowQueues;
+import io.millrace.link.bridge.amqp.ShadowedExchange;
 import io.millrace.link.bridge.flow.BacklogAge;
 import io.millrace.link.bridge.flow.Flow;
 import io.millrace.link.bridge.flow.InboundFlow;
-import io.millrace.model.link.BridgeSpec;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.Trouble;
 import java.io.IOException;
@@ -13,55 +17,77 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// A bridge that shadows an exchange or drains a queue.
 final class Inbound implements Direction {
 
-    /// An exchange that is deleted and declared again has lost its bindings, and AMQP cannot list them. So they
-    /// are repeated after this many measurements.
-    private static final int REBIND_INTERVAL = 30;
-
     private final BridgeParts parts;
     private final AmqpTopology topology;
+    private final @Nullable ShadowQueues shadow;
+    private final ExchangeAliases aliases;
     private final AmqpConsumer consumer;
     private final TopicTarget target;
-    private final boolean isShadow;
     private final BacklogAge age = new BacklogAge();
 
-    /// Belongs to the monitor's thread.
-    private long measurements;
+    /// The flow's thread writes it, and the monitor's reads it.
+    private volatile boolean drainsStream;
 
     Inbound(BridgeParts parts) {
         this.parts = parts;
         this.topology = parts.topology();
-        this.consumer = new AmqpConsumer(parts.endpoint(), parts.link(), topology);
+        this.shadow = parts.shadow();
+        this.aliases = new ExchangeAliases(topology, parts.spec().remote());
+        this.consumer = new AmqpConsumer(parts.endpoint(), parts.link(), topology, this::queues);
         this.target = new TopicTarget(parts.kafka(), parts.spec());
-        this.isShadow = parts.spec().mode() == BridgeSpec.Mode.SHADOW;
     }
 
     @Override
     public String plan() throws IOException {
         target.requireTopic();
-        return isShadow
-                ? "from now on; what matches the binding keys no longer counts as unroutable"
+        // a link that exists reports its hazard as a trouble, and can still get new credentials
+        boolean isNew = parts.kafka().image().links().find(parts.link()).isEmpty();
+        var hazard = isNew ? hazard().orElse(null) : null;
+        if (hazard != null) throw new ClientException(new Failure.Conflict(hazard.reason(), hazard.remedy()));
+        return shadow != null
+                ? "from now on; what matches the binding keys no longer counts as unroutable, for mandatory publishers or an alternate exchange"
                 : "its messages are removed from RabbitMQ";
+    }
+
+    private Optional<Trouble> hazard() throws IOException {
+        if (shadow != null)
+            return new ShadowedExchange(topology, parts.spec()).hazard().map(ShadowedExchange.Hazard::trouble);
+        return topology.isStream() ? Optional.of(streamTrouble()) : Optional.empty();
+    }
+
+    private Trouble streamTrouble() {
+        return new Trouble(
+                "%s is a stream, of which --drain gets only what arrives while the bridge is connected"
+                        .formatted(parts.spec().remote()),
+                "shadow its exchange, or copy it to a quorum queue with a shovel that has x-stream-offset=first, and drain that");
     }
 
     @Override
     public Flow open() throws IOException {
         var route = parts.route(parts.spec().local());
-        topology.prepare();
+        if (shadow != null) aliases.add(route.from());
+        else drainsStream = topology.isStream();
         return new InboundFlow(consumer, target, route, parts.counts());
+    }
+
+    private List<String> queues() {
+        return shadow != null ? shadow.consumed() : List.of(parts.spec().remote());
     }
 
     @Override
     public Measurement measure() throws IOException {
         topology.requireRemote();
-        if (++measurements % REBIND_INTERVAL == 0) topology.prepare();
-        var queue = topology.consumedQueue();
+        if (drainsStream || (shadow != null && !shadow.isBound())) return new Measurement(null, troubles());
         // a message that is delivered or acknowledged during the question must be in one of the figures
         int heldBefore = consumer.unacknowledged();
-        long ready = topology.readyMessages(queue).orElseThrow(() -> new IOException("RabbitMQ has no queue " + queue));
+        long ready = 0;
+        for (var queue : queues())
+            ready += topology.readyMessages(queue).orElseThrow(() -> new IOException("RabbitMQ has no queue " + queue));
         long waiting = ready + Math.max(heldBefore, consumer.unacknowledged());
         long ageMs = age.update(parts.counts().finished(), waiting, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         return new Measurement(new Lag(waiting, ageMs), troubles());
@@ -70,14 +96,8 @@ final class Inbound implements Direction {
     private List<Trouble> troubles() throws IOException {
         var troubles = new ArrayList<Trouble>();
         var local = parts.spec().local();
-        if (isShadow && topology.readyMessages(topology.droppedQueue()).orElse(0) > 0)
-            troubles.add(new Trouble(
-                    "the shadow queue has overflowed, or messages have expired in it: they are missing in " + local,
-                    "let the consumers in RabbitMQ finish them, then purge its queue " + topology.droppedQueue()));
-        if (topology.wasShadowDeleted())
-            troubles.add(new Trouble(
-                    "the shadow queue was deleted and is declared again: messages may be missing in " + local,
-                    "let the consumers in RabbitMQ finish them, then pause and resume the link"));
+        if (drainsStream) troubles.add(streamTrouble());
+        if (shadow != null) shadow.gap().ifPresent(troubles::add);
         long refused = topology.refusedMessages();
         if (refused > 0)
             troubles.add(new Trouble(

@@ -8,6 +8,7 @@ import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueSettings;
 import io.millrace.link.bridge.amqp.AmqpPublisher;
+import io.millrace.link.bridge.amqp.ExchangeAliases;
 import io.millrace.link.bridge.flow.Flow;
 import io.millrace.link.bridge.flow.OutboundFlow;
 import io.millrace.model.link.BridgeSpec;
@@ -52,7 +53,12 @@ final class Outbound implements Direction {
             QueueCreation.create(
                     parts.kafka(), new NewQueue(group, parts.spec().local(), null, null, QueueSettings.NONE));
         source.subscribe(hasOwnQueue ? List.of(parts.spec().local()) : topicsOfQueue());
-        return new OutboundFlow(source, publisher, parts.route(hasOwnQueue ? topic() : group), parts.counts());
+        return new OutboundFlow(
+                source,
+                publisher,
+                parts.route(hasOwnQueue ? topic() : group),
+                new ExchangeAliases(parts.topology(), parts.spec().remote()),
+                parts.counts());
     }
 
     private String topic() throws ClientException {

@@ -7,6 +7,7 @@ import io.millrace.link.bridge.Bridges;
 import io.millrace.link.bridge.amqp.AmqpEndpoint;
 import io.millrace.link.bridge.amqp.AmqpException;
 import io.millrace.link.bridge.amqp.AmqpTopology;
+import io.millrace.link.bridge.amqp.ShadowQueues;
 import io.millrace.metadata.image.Link;
 import io.millrace.model.Promise;
 import io.millrace.model.link.BridgeSpec;
@@ -138,13 +139,8 @@ public final class RabbitBridges implements Bridges, AutoCloseable {
 
     private static void deleteShadowQueue(Link link, SourceConfig config) throws InterruptedException {
         for (int attempt = 1; attempt <= MAX_DELETE_ATTEMPTS; attempt++) {
-            try (var topology = new AmqpTopology(
-                    AmqpEndpoint.parse(link.spec().from(), config),
-                    link.name(),
-                    link.id(),
-                    BridgeSpec.parse(link.spec().bridge()))) {
-                topology.deleteShadowQueue();
-                LOG.info("link {}: deleted queue {} in RabbitMQ", link.name(), topology.consumedQueue());
+            try {
+                deleteOnce(link, AmqpEndpoint.parse(link.spec().from(), config));
                 return;
             } catch (AmqpException | IllegalArgumentException e) {
                 if (attempt == 1 || attempt == MAX_DELETE_ATTEMPTS)
@@ -155,6 +151,15 @@ public final class RabbitBridges implements Bridges, AutoCloseable {
                             e.getMessage());
             }
             Thread.sleep(DELETE_RETRY_DELAY);
+        }
+    }
+
+    private static void deleteOnce(Link link, AmqpEndpoint endpoint) throws AmqpException {
+        var spec = BridgeSpec.parse(link.spec().bridge());
+        try (var topology = new AmqpTopology(endpoint, link.name(), spec);
+                var shadow = new ShadowQueues(endpoint, link.name(), link.id(), spec, topology)) {
+            shadow.delete();
+            LOG.info("link {}: deleted queue {} in RabbitMQ", link.name(), shadow.name());
         }
     }
 

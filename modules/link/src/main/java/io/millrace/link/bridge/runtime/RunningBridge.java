@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A bridge on this node. One virtual thread runs its flow, and a second, the monitor, measures it. Any thread may
-/// ask for the status, which never waits for either.
+/// ask for the status, which never waits for either. A paused link has neither.
 final class RunningBridge implements Bridges.Running {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunningBridge.class);
@@ -49,6 +49,7 @@ final class RunningBridge implements Bridges.Running {
 
     // The bridge's threads write these, and the status reads them.
     private volatile @Nullable BridgeParts parts;
+    private volatile @Nullable ShadowUpkeep upkeep;
     private volatile @Nullable Direction openDirection;
     private volatile @Nullable Trouble flowTrouble;
     private volatile @Nullable Sample sample;
@@ -67,6 +68,18 @@ final class RunningBridge implements Bridges.Running {
             return;
         }
         parts = created;
+        var shadow = created.shadow();
+        var started = shadow == null ? null : new ShadowUpkeep(created, shadow, stopped);
+        upkeep = started;
+        try (var _ = created.topology()) {
+            if (link.isPaused()) stopped.await();
+            else runFlow(created);
+        } finally {
+            if (started != null) started.close();
+        }
+    }
+
+    private void runFlow(BridgeParts created) throws InterruptedException {
         var direction = created.newDirection();
         var flow = BridgeThreads.start(link.name(), () -> carry(direction, created.counts()));
         var monitor = BridgeThreads.start(link.name(), this::monitor);
@@ -140,6 +153,10 @@ final class RunningBridge implements Bridges.Running {
                 failure instanceof IOException ? String.valueOf(failure.getMessage()) : failure.toString());
     }
 
+    static Trouble blocked(String reason) {
+        return Trouble.passing("RabbitMQ blocks publishers: " + reason);
+    }
+
     private void report(@Nullable Trouble trouble) {
         if (Objects.equals(trouble, flowTrouble) || stopped.getCount() == 0) return;
         flowTrouble = trouble;
@@ -153,7 +170,9 @@ final class RunningBridge implements Bridges.Running {
         Optional.ofNullable(flowTrouble).ifPresent(troubles::add);
         Optional.ofNullable(openDirection)
                 .flatMap(Direction::blockReason)
-                .ifPresent(reason -> troubles.add(Trouble.passing("RabbitMQ blocks publishers: " + reason)));
+                .map(RunningBridge::blocked)
+                .ifPresent(troubles::add);
+        Optional.ofNullable(upkeep).map(ShadowUpkeep::troubles).ifPresent(troubles::addAll);
         Lag lag = null;
         var last = sample;
         if (last != null) {
@@ -163,7 +182,9 @@ final class RunningBridge implements Bridges.Running {
             else troubles.add(Trouble.passing("RabbitMQ or a node does not answer"));
         }
         var current = parts;
-        var progress = current == null ? "" : "messages since the bridge started on this node: " + current.counts();
+        var progress = current == null || link.isPaused()
+                ? ""
+                : "messages since the bridge started on this node: " + current.counts();
         return new LinkStatus(
                 link.name(),
                 link.spec(),

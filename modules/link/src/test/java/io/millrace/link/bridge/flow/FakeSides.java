@@ -37,6 +37,7 @@ final class FakeSides implements InboundFlow.Source, InboundFlow.Target, Outboun
 
     final List<AmqpMessage> stored = new ArrayList<>();
     final Set<String> refused = new TreeSet<>();
+    final Set<Integer> aliases = new HashSet<>();
     int faultPercent;
     boolean isReceiverDown;
     boolean maySkip;
@@ -66,7 +67,12 @@ final class FakeSides implements InboundFlow.Source, InboundFlow.Target, Outboun
         restartSender();
         return isInbound
                 ? new InboundFlow(this, this, route, new FlowCounts())
-                : new OutboundFlow(this, this, route, new FlowCounts());
+                : new OutboundFlow(this, this, route, this::isAlias, new FlowCounts());
+    }
+
+    private boolean isAlias(int placeId) throws IOException {
+        if (fails()) throw new IOException("no answer");
+        return aliases.contains(placeId);
     }
 
     boolean isDone() {

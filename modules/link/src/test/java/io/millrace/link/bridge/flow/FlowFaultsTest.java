@@ -84,6 +84,22 @@ class FlowFaultsTest {
     }
 
     @Test
+    void aCopyDoesNotGoBackUnderAnotherNameOfItsCluster() throws Exception {
+        var inTopic = carry(List.of(FakeSides.message("a")), true, IN).stored;
+        var route = new Route(TOPIC, new Place("rabbit@second", "orders"), true);
+        assertEquals(List.of("a"), carry(inTopic, false, route).storedBodies());
+
+        for (int seed = 1; seed <= 20; seed++) {
+            var sides = new FakeSides(seed, inTopic);
+            sides.aliases.add(EXCHANGE.id());
+            sides.maySkip = true;
+            sides.faultPercent = 30;
+            run(sides, false, route);
+            assertEquals(List.of(), sides.stored, "seed " + seed);
+        }
+    }
+
+    @Test
     void aNewMessageWithTheHeadersOfACopyIsCarried() throws Exception {
         var copy = carry(List.of(FakeSides.message("order")), false, OUT).stored.getFirst();
         var reply = new AmqpMessage(

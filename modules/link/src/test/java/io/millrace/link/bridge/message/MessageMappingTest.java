@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.client.read.StoredMessage;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,8 +23,10 @@ class MessageMappingTest {
 
     @Test
     void allPropertiesAndTypesSurviveTheWayThereAndBack() {
-        var properties = new EnumMap<AmqpProperty, String>(AmqpProperty.class);
+        var properties = new EnumMap<AmqpProperty, Object>(AmqpProperty.class);
         for (var property : AmqpProperty.values()) properties.put(property, Integer.toString(properties.size()));
+        properties.put(AmqpProperty.MESSAGE_ID, BINARY);
+        properties.put(AmqpProperty.TIMESTAMP, Long.toUnsignedString(-1));
         var values = List.<Object>of(
                 "größer",
                 true,
@@ -36,7 +37,8 @@ class MessageMappingTest {
                 1.5f,
                 Double.NaN,
                 new BigDecimal("1.50"),
-                Instant.ofEpochSecond(9),
+                new AmqpTimestamp(9),
+                new AmqpTimestamp(Long.MIN_VALUE),
                 BINARY);
         var headers = new TreeMap<String, @Nullable Object>();
         for (var value : values) headers.put("h" + headers.size(), value);
