@@ -1,5 +1,9 @@
 package io.millrace.cli.query;
 
+import io.millrace.cli.command.ClusterAdmin;
+import io.millrace.cli.command.NodeConnections;
+import io.millrace.client.topic.TopicMetadata;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -11,11 +15,12 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Makes `produce` fail early if the topic does not exist.
 ///
 /// A producer waits for the metadata of an unknown topic until its timeout, because the broker may be creating it.
-/// So after a short wait this asks the cluster for the topic, and goes on waiting only if it exists.
+/// So after a short wait this asks the cluster for the topic, and goes on waiting only if it exists or is on its way.
 public final class TopicCheck {
 
     private static final Duration METADATA_TIMEOUT = Duration.ofMillis(700);
@@ -48,11 +53,20 @@ public final class TopicCheck {
         properties.forEach((name, value) -> {
             if (AdminClientConfig.configNames().contains(name)) adminProperties.put(name, value);
         });
-        try (var admin = Admin.create(adminProperties)) {
-            if (!TopicQueries.describeExisting(admin, List.of(topic)).isEmpty()) return;
+        try (var admin = new ClusterAdmin(adminProperties)) {
+            if (!TopicQueries.describeExisting(admin, List.of(topic)).isEmpty() || isBeingCreated(admin, topic)) return;
             var names = TopicQueries.topicNames(admin);
             // The broker may have created the topic since, for this producer.
             if (!names.contains(topic)) throw TopicQueries.notFoundForProduce(topic, names);
+        }
+    }
+
+    /// That takes seconds while a link forwards.
+    private static boolean isBeingCreated(Admin admin, String topic) throws Exception {
+        try (var nodes = NodeConnections.of(admin)) {
+            return TopicMetadata.find(nodes, topic, true).errorCode() == Errors.LEADER_NOT_AVAILABLE.code();
+        } catch (IOException _) {
+            return false; // an old Kafka does not know this version of the request; the list of topics decides
         }
     }
 
