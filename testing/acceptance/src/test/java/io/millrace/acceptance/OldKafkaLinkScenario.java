@@ -89,7 +89,7 @@ class OldKafkaLinkScenario {
 
     @Test
     void anOldMessageFormatIsNotPlannedAsCopiedAndNewTopicsAreCreatedAtTheSource() throws Exception {
-        try (var millrace = BrokerProcess.start(Map.of());
+        try (var millrace = BrokerProcess.start(Map.of("auto.create.topics.enable", "true"));
                 var admin = Admin.create(Map.of("bootstrap.servers", old.bootstrap()));
                 var producer = new KafkaProducer<>(
                         Map.of("bootstrap.servers", old.bootstrap(), "enable.idempotence", "false"),
