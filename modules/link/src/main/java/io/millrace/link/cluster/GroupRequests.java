@@ -71,7 +71,7 @@ public final class GroupRequests {
                             .filter(group -> group.name().equals(name))
                             .findFirst();
                     if (listed.isPresent()) return Replies.answered(listed);
-                    // a listing also lacks a group whose coordinator has just moved, or that the user may not describe
+                    // a listing also lacks a group whose coordinator has just moved, or that the user may not see
                     return Replies.map(
                             hasMembers(brokers, located),
                             hasMembers -> Optional.of(located).filter(_ -> hasMembers));

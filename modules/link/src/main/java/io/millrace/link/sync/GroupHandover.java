@@ -59,7 +59,7 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
         });
     }
 
-    /// The remedy for a group that only has the name of a group at the source. `link alter` replaces the whole list.
+    /// The remedy for the namesake of a group at the source. `link alter` replaces the whole list.
     static String exclusion(Link link, String group) {
         var excluded = Stream.concat(link.spec().groups().excluded().stream(), Stream.of(SourceText.excerpt(group)));
         return "if the group here is another application, type `millrace link alter %s --exclude-groups '%s'`"

@@ -158,7 +158,8 @@ final class OffsetSync {
     }
 
     private static boolean hasChanged(GroupOffset before, GroupOffset now) {
-        return before.state() == null || now.state() == null ? before.offset() != now.offset() : !before.equals(now);
+        if (before.state() == null || now.state() == null) return before.offset() != now.offset();
+        return !before.equals(now);
     }
 
     private void forget(String group) {
@@ -168,8 +169,8 @@ final class OffsetSync {
         regions.forget(group);
     }
 
-    /// The gate cannot keep members from joining at the source later. A group with offsets in other topics is only a
-    /// namesake.
+    /// The gate cannot keep members from joining at the source later. A group with offsets in other topics is
+    /// only a namesake.
     private Promise<Reply<List<Trouble>>> troubleWithoutOffsets(Link link, ListedGroup group) {
         if (!link.spec().prefix().isEmpty()) return Replies.answered(List.of());
         var runsThere = Replies.then(

@@ -26,7 +26,7 @@ import org.apache.kafka.common.Uuid;
 /// If a group has committed in both regions, the offset wins that has changed since they last agreed, so a reset
 /// follows too. If both have changed, or this node has not seen them agree, the higher offset wins.
 ///
-/// Invariant: a copy of an offset never flows back, and replaces no local commit. So no old offset goes in circles.
+/// Invariant: a copy of an offset never flows back, and replaces no local commit. So no offset goes in circles.
 final class RegionOffsets {
 
     private final LocalCluster cluster;
@@ -38,8 +38,8 @@ final class RegionOffsets {
         this.cluster = cluster;
     }
 
-    /// The topics of this cluster that the source mirrors, or that both mirror from a third region, by their names at
-    /// the source.
+    /// The topics of this cluster that the source mirrors, or that both mirror from a third region, by their
+    /// names at the source.
     static Map<String, Topic> sharedTopics(ClusterImage image, Link link, SourceSnapshot snapshot) {
         var shared = new TreeMap<String, Topic>();
         if (link.mode() == Link.Mode.ENDED) return shared;

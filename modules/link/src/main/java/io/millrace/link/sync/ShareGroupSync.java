@@ -70,8 +70,8 @@ final class ShareGroupSync {
         });
     }
 
-    /// A start offset alone is sent as a state too, so that it takes back nothing that the gate has just copied. Null
-    /// while some nodes would ignore a state.
+    /// A start offset alone is sent as a state too, so that it takes back nothing that the gate has just copied.
+    /// Null while some nodes would ignore a state.
     private @Nullable ShareState stateOf(GroupOffset offset) {
         if (!cluster.image().level().includes(ClusterLevel.COMPLETE_CUTOVERS)) return null;
         if (offset.state() != null) return offset.state();

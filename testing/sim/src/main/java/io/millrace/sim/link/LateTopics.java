@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
-/// Creates topics and partitions at any time, also at a standby that forwards, and writes records whose event times
-/// are on both sides of the link's start time. Checks that the link leaves none of them out (K11).
+/// Creates topics and partitions at any time, also at a standby that forwards, and writes records whose event
+/// times are on both sides of the link's start time. Checks that the link leaves none of them out (K11).
 final class LateTopics implements Region.Observer {
 
     private static final String PREFIX = "late-";

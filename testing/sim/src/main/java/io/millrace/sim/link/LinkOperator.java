@@ -203,7 +203,7 @@ final class LinkOperator {
         region.trace(() -> "the operator deletes the mirror " + topic);
         run.await("K9", () -> topic + " is copied anew; " + describe(status()), () -> {
             if (!region.image().wasDeleted(id)) run.timeline.await(admin(region).deleteTopic(id));
-            else if (isPaused(region)) send(new LinkRequest.Resume(name, NamePatterns.NONE, LinkRequest.Repair.NONE));
+            else if (isPaused(region)) send(new LinkRequest.Resume(name, NamePatterns.ALL, LinkRequest.Repair.NONE));
             return region.image().wasDeleted(id) && region.image().topic(topic).isPresent();
         });
     }

@@ -6,6 +6,7 @@ import io.millrace.model.link.MirrorState;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.client.SiteMember;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
@@ -57,7 +58,8 @@ final class MovingGroups {
     }
 
     private Move newMove() {
-        var kind = SiteMember.Kind.values()[random.nextInt(SiteMember.Kind.values().length)];
+        var kinds = List.of(SiteMember.Kind.values());
+        var kind = kinds.get(random.nextInt(kinds.size()));
         var group = "app" + groupCount++;
         return new Move(
                 run.term,
