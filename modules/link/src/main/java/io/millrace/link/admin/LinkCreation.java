@@ -107,9 +107,7 @@ final class LinkCreation {
                 .allMatch(
                         item -> cluster.image().readableTopic(item.localName()).isPresent());
         if (areCreated || pollsLeft == 0) return Promise.completed(plan);
-        var later = new Promise<LinkAnswer>();
-        cluster.loop().schedule(POLL_NS, () -> awaitMirrors(plan, pollsLeft - 1).thenAccept(later::complete));
-        return later;
+        return cluster.after(POLL_NS).flatMap(_ -> awaitMirrors(plan, pollsLeft - 1));
     }
 
     /// The source must answer only if its address or the credentials change, so the rest can change while it is away.

@@ -1,6 +1,5 @@
 package io.millrace.link.check;
 
-import io.millrace.config.TopicSettings;
 import io.millrace.link.cluster.PartitionAddress;
 import io.millrace.link.cluster.PartitionRequests;
 import io.millrace.link.cluster.Replies;
@@ -35,8 +34,7 @@ public final class FirstBatches {
         var starts = new ArrayList<Start>();
         for (var topic : plan.topics()) {
             var mirror = topic.mirror();
-            boolean isCompacted =
-                    topic.settings().text(TopicSettings.CLEANUP_POLICY).contains("compact");
+            boolean isCompacted = topic.settings().isCompacted();
             for (var address :
                     snapshot.metadata().find(topic.origin()).orElseThrow().partitions())
                 if (mirror == null

@@ -193,6 +193,13 @@ public final class LocalCluster implements Brokers {
         return topics.creationDefaults(image());
     }
 
+    /// Completes on this loop after `delayNs`.
+    public Promise<Boolean> after(long delayNs) {
+        var passed = new Promise<Boolean>();
+        loop().schedule(delayNs, () -> passed.complete(true));
+        return passed;
+    }
+
     /// A new random id.
     public Uuid newId() {
         return topics.newTopicId();

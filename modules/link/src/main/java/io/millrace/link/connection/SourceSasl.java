@@ -35,14 +35,17 @@ record SourceSasl(String mechanism, Function<String, SaslSteps> newLogin) {
                 switch (mechanism) {
                     case "GSSAPI" -> new KerberosLogin(settings, options, clock)::steps;
                     case "AWS_MSK_IAM" -> new IamLogin(settings, options, clock, policy)::payloadSteps;
-                    case "OAUTHBEARER" -> {
-                        if (settings.text(LOGIN_HANDLER).equals(IamLogin.TOKEN_HANDLER))
-                            yield new IamLogin(settings, options, clock, policy)::tokenSteps;
-                        var tokens = new OAuthLogin(OAuthClient.parse(settings, options), clock);
-                        yield _ -> tokens;
-                    }
+                    case "OAUTHBEARER" -> withToken(settings, options, clock, policy);
                     default -> withPassword(mechanism, options);
                 });
+    }
+
+    private static Function<String, SaslSteps> withToken(
+            SourceSettings settings, Map<String, String> options, Clock clock, LoginPolicy policy) {
+        if (settings.text(LOGIN_HANDLER).equals(IamLogin.TOKEN_HANDLER))
+            return new IamLogin(settings, options, clock, policy)::tokenSteps;
+        var tokens = new OAuthLogin(OAuthClient.parse(settings, options), clock);
+        return _ -> tokens;
     }
 
     private static Function<String, SaslSteps> withPassword(String mechanism, Map<String, String> options) {

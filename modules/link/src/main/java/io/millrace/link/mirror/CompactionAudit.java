@@ -136,11 +136,7 @@ final class CompactionAudit {
         return Replies.then(read(source, address), read -> {
             long bytes =
                     read.batches().stream().mapToLong(RecordBatch::sizeBytes).sum();
-            var paused = new Promise<Reply<PartitionRequests.Read>>();
-            mirror.cluster()
-                    .loop()
-                    .schedule(limits.pauseNs().applyAsLong(bytes), () -> paused.complete(Reply.of(read)));
-            return paused;
+            return mirror.cluster().after(limits.pauseNs().applyAsLong(bytes)).map(_ -> Reply.of(read));
         });
     }
 

@@ -107,6 +107,10 @@ public record CopiedSettings(String problem, SortedMap<String, String> followed,
         return keys.stream().anyMatch(key -> key.name().equals(name));
     }
 
+    public boolean isCompacted() {
+        return text(TopicSettings.CLEANUP_POLICY).contains("compact");
+    }
+
     public boolean isView() {
         return !text(ViewSettings.SOURCE).isEmpty();
     }

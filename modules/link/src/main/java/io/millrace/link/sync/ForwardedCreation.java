@@ -151,10 +151,7 @@ public final class ForwardedCreation {
                     topic.name(), Errors.NONE, null, mirror.get(), image.config(ConfigResource.topic(topic.name()))));
         if (pollsLeft == 0)
             return refused(link, topic, Errors.REQUEST_TIMED_OUT, "it exists there, but has no mirror yet");
-        var later = new Promise<CreatedTopic>();
-        cluster.loop()
-                .schedule(POLL_NS, () -> awaitMirror(link, topic, pollsLeft - 1).thenAccept(later::complete));
-        return later;
+        return cluster.after(POLL_NS).flatMap(_ -> awaitMirror(link, topic, pollsLeft - 1));
     }
 
     private static Promise<CreatedTopic> refused(Link link, NewTopic topic, Errors code, String reason) {

@@ -28,7 +28,24 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
     Promise<Reply<Optional<Trouble>>> run() {
         return Replies.then(
                 GroupRequests.find(source, name),
-                found -> found.isEmpty() ? Replies.answered(Optional.empty()) : takeOver(found.get()));
+                found -> found.map(this::takeOver).orElseGet(this::takeOverUnknown));
+    }
+
+    /// A source soon forgets a group without members and offsets.
+    private Promise<Reply<Optional<Trouble>>> takeOverUnknown() {
+        return hasWaited
+                ? Replies.then(SourceSnapshot.take(source, link, cluster.image()), this::awaitTables)
+                : Replies.answered(Optional.empty());
+    }
+
+    private Promise<Reply<Optional<Trouble>>> awaitTables(SourceSnapshot snapshot) {
+        return Replies.then(
+                new TableCatchUp(cluster, source, snapshot).run(new TopicPlan(link, snapshot, cluster.image())),
+                areCurrent -> areCurrent
+                        ? Replies.answered(Optional.empty())
+                        : waitsFor(
+                                "the mirrors of compacted topics, which may have its positions",
+                                "let the link catch up; " + exclusion(link, name)));
     }
 
     private Promise<Reply<Optional<Trouble>>> takeOver(ListedGroup group) {
@@ -79,11 +96,14 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                 _ -> mirrored.flatMap(limits -> Replies.then(
                         GroupRequests.offsets(
                                 source, group, topic -> limits.covers(topic) || planned.contains(topic), true),
-                        offsets -> offsets.stream()
-                                        .allMatch(offset ->
-                                                limits.covers(offset.partition().topic()))
-                                ? copy(group, limits, offsets)
-                                : waitsForMirrors())));
+                        offsets -> {
+                            if (offsets.isEmpty()) return awaitTables(snapshot);
+                            return offsets.stream()
+                                            .allMatch(offset -> limits.covers(
+                                                    offset.partition().topic()))
+                                    ? copy(group, limits, offsets)
+                                    : waitsForMirrors();
+                        })));
     }
 
     /// Only [RegionOffsets] replaces local commits, since that needs their history.

@@ -80,6 +80,21 @@ class GroupGateTest {
     }
 
     @Test
+    void aGroupWithoutOffsetsWaitsForItsLastPositionsInACompactedTopic() {
+        source.createTopic("positions", 1, "cleanup.policy=compact");
+        link.create().pause();
+        var member = source.join(Kind.CONSUMER, "g", "t");
+        assertWaits("its members");
+        source.write("positions", 0, "file=7");
+        sites.await(member.leave());
+        assertWaits("the mirrors of compacted topics");
+
+        link.resume(LinkRequest.Repair.NONE);
+        mirror.join(Kind.CONSUMER, "g", "t");
+        assertEquals(List.of("file=7"), mirror.read("positions", 0));
+    }
+
+    @Test
     void offsetsOfATrialDoNotOpenTheGate() {
         link.create();
         mirror.commit("g", "t", 0, 1);
