@@ -212,7 +212,7 @@ class RabbitFaultsScenario {
         commands.awaitStatus("flood", "10 carried", "has overflowed");
         assertEquals(100, rabbit.channel().messageCount("flood"));
 
-        rabbit.channel().queueDelete(shadow + ".dropped");
+        rabbit.channel().queuePurge(shadow + ".dropped");
         commands.awaitStatus("flood", NO_TROUBLES);
         rabbit.channel().queueDelete(shadow);
         commands.awaitStatus("flood", "is declared again");

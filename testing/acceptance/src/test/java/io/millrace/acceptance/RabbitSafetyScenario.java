@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.impl.Frame;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.HexFormat;
@@ -78,12 +79,19 @@ class RabbitSafetyScenario {
         rabbit.control("set_" + kind, kind, "^millrace." + kind, "{\"overflow\":\"reject-publish\"}");
         commands.awaitStatus(kind, "uses a classic queue");
 
-        for (var order : ORDERS) rabbit.publish(kind, "", List.of(order));
+        // a queue that dead-letters a decimal to a stream crashes
+        var properties = new AMQP.BasicProperties.Builder()
+                .headers(Map.of("x-price", BigDecimal.TEN))
+                .build();
+        for (var order : ORDERS) {
+            rabbit.channel().basicPublish(kind, "", properties, Utils.utf8(order));
+            rabbit.channel().waitForConfirmsOrDie();
+        }
         rabbit.control("clear_" + kind, kind);
         commands.run("link resume " + kind);
 
         commands.awaitStatus(kind, "10 carried", "has overflowed");
-        rabbit.channel().queueDelete(shadow + ".dropped");
+        rabbit.channel().queuePurge(shadow + ".dropped");
         rabbit.publish(kind, "", List.of("last"));
         commands.awaitStatus(kind, "11 carried", "\"lagRecords\":0", NO_TROUBLES);
         assertEquals(Stream.concat(ORDERS.stream().skip(20), Stream.of("last")).toList(), commands.values(kind));

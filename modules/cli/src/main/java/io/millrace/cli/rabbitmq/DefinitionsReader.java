@@ -48,7 +48,7 @@ final class DefinitionsReader {
 
     /// The names of what bridges declare, which an export during the move has.
     private static final Predicate<String> IS_OF_BRIDGE = Pattern.compile(
-                    "millrace\\..+\\.(refused|via|[\\w-]{22}(\\.(dropped|classic|probe))?)")
+                    "millrace\\..+\\.(refused|via|[\\w-]{22}(\\.(dropped|classic|probe|canary|expired))?)")
             .asMatchPredicate();
 
     private final JsonObject document;

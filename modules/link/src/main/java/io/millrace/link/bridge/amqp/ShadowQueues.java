@@ -35,7 +35,7 @@ public final class ShadowQueues implements AutoCloseable {
     private final String classicQueue;
     private final String probeQueue;
     private final ShadowedExchange exchange;
-    private final DroppedQueue dropped;
+    private final ShadowGaps gaps;
     private final AmqpPublisher probe;
     private ShadowedExchange.@Nullable Hazard hazard;
     private long rounds;
@@ -55,17 +55,18 @@ public final class ShadowQueues implements AutoCloseable {
         this.classicQueue = quorumQueue + ".classic";
         this.probeQueue = quorumQueue + ".probe";
         this.exchange = new ShadowedExchange(topology, spec);
-        this.dropped = new DroppedQueue(endpoint, link, topology, quorumQueue + ".dropped");
+        this.gaps = new ShadowGaps(endpoint, link, topology, quorumQueue);
         this.probe = new AmqpPublisher(endpoint, link, probeQueue, false);
     }
 
     /// Declares what is missing, and binds the queue that does no harm. Waits while RabbitMQ blocks publishers.
     ///
-    /// @param isUpgraded whether every node that may take the bridge over knows the classic queue and the stream
+    /// @param isUpgraded whether every node that may take the bridge over knows the classic queue
     public void maintain(boolean isUpgraded) throws IOException, InterruptedException {
         boolean isDue = rounds % REBIND_INTERVAL == 0;
         if (isDue) hazard = exchange.hazard().orElse(null);
-        declareMissing(isDue, isUpgraded);
+        declareMissing();
+        gaps.maintain();
         var wanted = choose(isUpgraded);
         if (isDue || !wanted.equals(binding)) bindOnly(wanted.queue());
         binding = wanted;
@@ -73,24 +74,21 @@ public final class ShadowQueues implements AutoCloseable {
         rounds++;
     }
 
-    private void declareMissing(boolean isDue, boolean isUpgraded) throws IOException, InterruptedException {
+    private void declareMissing() throws IOException, InterruptedException {
         var queues = declared;
         if (queues.isEmpty())
             queues = topology.readyMessages(classicQueue).isPresent()
                     ? List.of(quorumQueue, classicQueue)
                     : List.of(quorumQueue);
-        // the queue for dropped messages comes second, so it is there only if the shadow queue was
-        boolean hasDropped = dropped.exists();
-        if (!hasDropped && !declared.isEmpty()) dropped.declare(isUpgraded);
         for (var queue : queues) {
             var ready = topology.readyMessages(queue);
             hadBacklog |= queue.equals(quorumQueue) && ready.orElse(0) > 0;
             if (ready.isPresent()) continue;
             binding = new Binding(null, binding.troubles());
-            if (hasDropped || !declared.isEmpty()) dropped.recordGap("queue " + queue + " was deleted");
+            // the queues for gaps come second, so they are there only if the shadow queue was
+            if (gaps.wasDeclared()) gaps.record("queue " + queue + " was deleted");
             declare(queue);
         }
-        if (isDue) dropped.declare(isUpgraded);
         declared = queues;
     }
 
@@ -99,7 +97,7 @@ public final class ShadowQueues implements AutoCloseable {
         arguments.put("x-max-length", spec.shadowLimit());
         arguments.put("x-overflow", "drop-head");
         arguments.put("x-dead-letter-exchange", "");
-        arguments.put("x-dead-letter-routing-key", dropped.name());
+        arguments.put("x-dead-letter-routing-key", gaps.droppedQueue());
         if (queue.equals(quorumQueue)) {
             topology.declareQuorumQueue(queue, arguments);
         } else {
@@ -117,7 +115,7 @@ public final class ShadowQueues implements AutoCloseable {
         }
         if (!quorumQueuesReject()) return new Binding(quorumQueue, troubles);
         if (hadBacklog && !classicQueue.equals(binding.queue()))
-            dropped.recordGap("queue " + quorumQueue + " may have rejected messages");
+            gaps.record("queue " + quorumQueue + " may have rejected messages");
         var effect = isUpgraded
                 ? "the shadow uses a classic queue, which fails with its node and loses transient messages at a restart"
                 : "a full shadow queue rejects the publishers, until `millrace cluster upgrade` has run";
@@ -174,16 +172,12 @@ public final class ShadowQueues implements AutoCloseable {
 
     /// Asks RabbitMQ whether the shadow has missed messages.
     public Optional<Trouble> gap() throws AmqpException {
-        if (declared.isEmpty() || !dropped.hasGap()) return Optional.empty();
-        return Optional.of(new Trouble(
-                "the shadow queue has overflowed, messages have expired in it, or it was deleted and is declared again: messages may be missing in "
-                        + spec.local(),
-                "let the consumers in RabbitMQ finish them, then delete its queue " + dropped.name()));
+        return declared.isEmpty() ? Optional.empty() : gaps.trouble(spec.local());
     }
 
-    /// Why RabbitMQ blocks the probe; empty if it does not.
+    /// Why RabbitMQ blocks [#maintain]; empty if it does not.
     public Optional<String> blockReason() {
-        return probe.blockReason();
+        return probe.blockReason().or(gaps::blockReason);
     }
 
     /// With which the names of all these queues begin.
@@ -193,13 +187,14 @@ public final class ShadowQueues implements AutoCloseable {
 
     /// Deletes the queues. Refused messages stay, since they may exist nowhere else.
     public void delete() throws AmqpException {
-        for (var queue : List.of(quorumQueue, classicQueue, probeQueue, dropped.name()))
+        for (var queue : List.of(quorumQueue, classicQueue, probeQueue))
             topology.call(channel -> channel.queueDelete(queue));
+        gaps.delete();
     }
 
     @Override
     public void close() {
         probe.close();
-        dropped.close();
+        gaps.close();
     }
 }
