@@ -16,6 +16,7 @@ import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourceType;
 import io.millrace.model.link.Difference;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -32,6 +33,7 @@ record AccessCheck(LocalCluster cluster, SourceCluster source, Link link, TopicP
                 return Stream.of(
                                 enforcement(ConfigValues.of(settings)),
                                 missingAcls(theirs, copied),
+                                widenedDenials(theirs, copied),
                                 missingUsers(copied))
                         .flatMap(List::stream)
                         .toList();
@@ -63,8 +65,8 @@ record AccessCheck(LocalCluster cluster, SourceCluster source, Link link, TopicP
         var users = copied.stream().map(Acl::principal).collect(Collectors.toSet());
         var onCluster = theirs.stream()
                 .filter(acl -> acl.resources().type() == ResourceType.CLUSTER && users.contains(acl.principal()));
-        var secondHand = snapshot.report().rights().copiedAcls().stream()
-                .filter(acl -> !acl.isAllowing() && link.spec().prefix().isEmpty());
+        var secondHand = secondHandDenials(
+                snapshot.report().rights().copiedAcls(), link.spec().prefix());
         Stream.concat(onCluster, secondHand)
                 .filter(acl -> !present.contains(acl))
                 .forEach(acl -> found.add(ofAcls(
@@ -72,6 +74,27 @@ record AccessCheck(LocalCluster cluster, SourceCluster source, Link link, TopicP
                         "add it with `millrace acl %s`, if it is needed here"
                                 .formatted(acl.isAllowing() ? "allow" : "deny"))));
         return found;
+    }
+
+    /// Those that the source is copying itself, and that would have the same names here. A prefix renames only topics.
+    static Stream<Acl> secondHandDenials(Collection<Acl> copies, String prefix) {
+        return copies.stream()
+                .filter(acl -> !acl.isAllowing()
+                        && (prefix.isEmpty() || acl.resources().type() != ResourceType.TOPIC));
+    }
+
+    /// The copy of a denial for a range of addresses also locks out the clients at other addresses.
+    static List<Difference> widenedDenials(List<Acl> theirs, List<Acl> copied) {
+        var denied = copied.stream()
+                .filter(acl -> !acl.isAllowing())
+                .map(Acl::principal)
+                .collect(Collectors.toSet());
+        return theirs.stream()
+                .filter(acl -> !acl.isAllowing() && acl.host().contains("/") && denied.contains(acl.principal()))
+                .map(acl -> ofAcls(
+                        "a copy of this denial holds for all addresses: " + SourceText.excerpt(acl.toString()),
+                        "deny single addresses at the source, or block the range in a firewall instead"))
+                .toList();
     }
 
     private List<Difference> missingUsers(List<Acl> copied) {

@@ -121,7 +121,7 @@ record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPl
                 Difference.Kind.TOPIC,
                 topic,
                 "%s lacks the first %d offsets of its source".formatted(topic, offsets),
-                "to copy them, type `millrace link alter %s --start earliest`, and then `millrace topic delete %s`"
+                "only before the cutover: `millrace link alter %s --start earliest` and then `millrace topic delete %s` copy it anew. Afterwards that would delete it for good"
                         .formatted(link.name(), topic));
     }
 }

@@ -55,6 +55,7 @@ class LateChangesTest {
         assertEquals(List.of("a"), mirror.read("t", 0));
         assertEquals(2, link.verify("t").getFirst().skipped());
         assertContains("t lacks the first 2 offsets", check());
+        assertContains("only before the cutover", check());
 
         mirror.run(new LinkRequest.Alter(
                 TestLink.NAME, link.spec(false, LinkSpec.FROM_BEGINNING, LinkSpec.UNLIMITED), null));
