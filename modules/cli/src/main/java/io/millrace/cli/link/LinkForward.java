@@ -13,6 +13,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "A write is acknowledged when it has been copied back. Transactions are not forwarded.",
+            LinkCommand.CHECK_NOTE,
             LinkCommand.STATUS_JSON
         })
 final class LinkForward extends NamedLinkCommand {
@@ -23,6 +24,7 @@ final class LinkForward extends NamedLinkCommand {
     @Override
     int execute(LinkRequests links) throws Exception {
         var link = links.statusAfter(new LinkRequest.Forward(name, !isOff));
+        if (!isOff) check(links, new LinkRequest.Check(name));
         printResult(
                 link,
                 "link %s %s writes to %s"

@@ -68,7 +68,7 @@ record AccessCheck(LocalCluster cluster, SourceCluster source, Link link, TopicP
         var secondHand = secondHandDenials(
                 snapshot.report().rights().copiedAcls(), link.spec().prefix());
         Stream.concat(onCluster, secondHand)
-                .filter(acl -> !present.contains(acl))
+                .filter(acl -> !present.contains(acl) && !copied.contains(acl))
                 .forEach(acl -> found.add(ofAcls(
                         "this ACL is not copied: " + SourceText.excerpt(acl.toString()),
                         "add it with `millrace acl %s`, if it is needed here"

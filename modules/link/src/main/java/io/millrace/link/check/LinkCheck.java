@@ -59,6 +59,14 @@ public final class LinkCheck {
                             new TopicCheck(cluster, source, link, plan, snapshot).run(),
                             FirstBatches.check(source, link, plan, snapshot, cluster.image()),
                             new GroupCheck(cluster, source, link, plan.names().keySet()).run(),
+                            orUnknown(
+                                    "the share groups",
+                                    new ShareGroupCheck(
+                                                    cluster,
+                                                    source,
+                                                    link,
+                                                    plan.names().keySet())
+                                            .run()),
                             orUnknown("the settings of the brokers", BrokerSettings.compare(cluster, source)),
                             orUnknown("the ACLs", new AccessCheck(cluster, source, link, plan, snapshot).run())))
                     .map(Reply::of);

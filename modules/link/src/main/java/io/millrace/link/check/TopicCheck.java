@@ -6,21 +6,24 @@ import io.millrace.link.cluster.PartitionRequests;
 import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.connection.Reply;
+import io.millrace.link.sync.ForwardedCreation;
 import io.millrace.link.sync.SourceSnapshot;
 import io.millrace.link.sync.TopicPlan;
 import io.millrace.metadata.controller.MirrorSettings;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
+import io.millrace.metadata.image.Topic;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkSpec;
-import io.millrace.model.link.MirrorState;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the topics, records and settings of topics that a link leaves behind.
 record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPlan plan, SourceSnapshot snapshot) {
@@ -28,6 +31,7 @@ record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPl
     Promise<List<Difference>> run() {
         return LinkCheck.all(List.of(
                 Promise.completed(ofPlan()),
+                Promise.completed(localTopics()),
                 LinkCheck.orUnknown("the permissions for topics", hiddenTopics()),
                 LinkCheck.orUnknown("the starts of the mirrors", skippedRecords())));
     }
@@ -93,27 +97,63 @@ record TopicCheck(LocalCluster cluster, SourceCluster source, Link link, TopicPl
     /// The mirrors are asked first, so that records which the source deletes meanwhile do not count.
     private Promise<Reply<List<Difference>>> skippedRecords() {
         if (link.spec().startMs() == LinkSpec.FROM_BEGINNING) return Replies.answered(List.of());
-        var pairs = new LinkedHashMap<PartitionAddress, PartitionAddress>();
-        for (var mirror : MirroredTopic.of(cluster.image(), link.id(), MirrorState::isCopying))
-            for (var id : mirror.partitions())
-                if (!cluster.image().links().partition(id).acceptsGap())
-                    snapshot.metadata()
-                            .find(mirror.origin(), id.index())
-                            .ifPresent(there -> pairs.put(PartitionAddress.of(mirror.topic(), id.index()), there));
+        var starts = plan.topics().stream()
+                .filter(topic ->
+                        !topic.settings().isCompacted() && !topic.origin().isDelayLog())
+                .flatMap(topic -> snapshot.metadata().find(topic.origin()).orElseThrow().partitions().stream()
+                        .map(there -> new Pair(topic.name(), there, begun(topic.mirror(), there.index()))))
+                .toList();
         return Replies.then(
-                PartitionRequests.offsets(cluster, List.copyOf(pairs.keySet()), PartitionRequests.EARLIEST),
+                PartitionRequests.offsets(
+                        cluster,
+                        starts.stream().flatMap(pair -> pair.here().stream()).toList(),
+                        PartitionRequests.EARLIEST),
                 own -> Replies.map(
-                        PartitionRequests.offsets(source, List.copyOf(pairs.values()), PartitionRequests.EARLIEST),
+                        PartitionRequests.offsets(
+                                source, starts.stream().map(Pair::there).toList(), PartitionRequests.EARLIEST),
                         theirs -> {
                             var skipped = new TreeMap<String, Long>();
-                            pairs.forEach((here, there) -> {
-                                long count = own.getOrDefault(here.name(), 0L) - theirs.getOrDefault(there.name(), 0L);
-                                if (count > 0) skipped.merge(here.topic(), count, Long::sum);
-                            });
+                            for (var pair : starts) {
+                                var there = pair.there();
+                                long start = pair.here()
+                                        .map(here -> own.get(here.name()))
+                                        .orElse(link.startOffset(there.topic(), there.topicId(), there.index()));
+                                long count = start - theirs.getOrDefault(there.name(), 0L);
+                                if (count > 0) skipped.merge(pair.topic(), count, Long::sum);
+                            }
                             return skipped.entrySet().stream()
                                     .map(topic -> skipped(topic.getKey(), topic.getValue()))
                                     .toList();
                         }));
+    }
+
+    /// @param here empty until the copy has begun
+    private record Pair(String topic, PartitionAddress there, Optional<PartitionAddress> here) {}
+
+    private Optional<PartitionAddress> begun(@Nullable MirroredTopic mirror, int index) {
+        return Optional.ofNullable(mirror)
+                .filter(found -> !cluster.image()
+                        .links()
+                        .partition(new PartitionId(found.id(), index))
+                        .acceptsGap())
+                .map(found -> PartitionAddress.of(found.topic(), index));
+    }
+
+    /// They were created here before the link forwarded.
+    private List<Difference> localTopics() {
+        var image = cluster.image();
+        return image.topics().stream()
+                .filter(topic -> ForwardedCreation.forwards(link, topic.name())
+                        && image.links().mirror(topic.id()) == null)
+                .map(Topic::name)
+                .sorted()
+                .map(name -> new Difference(
+                        Difference.Kind.TOPIC,
+                        name,
+                        "the link selects %s, but that is a local topic: clients of the source do not see its records"
+                                .formatted(name),
+                        "delete it and create it again, or exclude it from the link"))
+                .toList();
     }
 
     private Difference skipped(String topic, long offsets) {

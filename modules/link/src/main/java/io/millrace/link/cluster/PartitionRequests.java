@@ -148,13 +148,13 @@ public final class PartitionRequests {
                         offset(brokers, address, LATEST), end -> new OffsetRange(Math.min(start, end), end)));
     }
 
-    /// Where the records from a time on begin. The ends are looked up first, so that no record is missed that
-    /// arrives between the two requests.
+    /// Where the records from a time on begin, or else an earlier transaction that is open. The ends are looked up
+    /// first, so that no record is missed that arrives between the two requests.
     public static Promise<Reply<Map<TopicPartition, Long>>> offsetsSince(
             Brokers brokers, List<PartitionAddress> addresses, long timeMs) {
         return Replies.then(
-                offsets(brokers, addresses, LATEST),
-                ends -> Replies.map(offsets(brokers, addresses, timeMs), found -> {
+                offsets(brokers, addresses, LATEST, IsolationLevel.READ_COMMITTED),
+                ends -> Replies.map(offsets(brokers, addresses, timeMs, IsolationLevel.READ_COMMITTED), found -> {
                     found.replaceAll((partition, offset) -> offset < 0 ? ends.getOrDefault(partition, 0L) : offset);
                     return found;
                 }));
@@ -163,9 +163,16 @@ public final class PartitionRequests {
     /// Like [#offset], for many partitions. Fails unless all of them answer.
     public static Promise<Reply<Map<TopicPartition, Long>>> offsets(
             Brokers brokers, List<PartitionAddress> addresses, long timestamp) {
+        return offsets(brokers, addresses, timestamp, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    private static Promise<Reply<Map<TopicPartition, Long>>> offsets(
+            Brokers brokers, List<PartitionAddress> addresses, long timestamp, IsolationLevel isolation) {
         var requests = new TreeMap<Integer, ListOffsetsRequestData>();
         for (var address : addresses) {
-            var topics = requests.computeIfAbsent(address.leader(), _ -> new ListOffsetsRequestData().setReplicaId(-1))
+            var topics = requests.computeIfAbsent(
+                            address.leader(),
+                            _ -> new ListOffsetsRequestData().setReplicaId(-1).setIsolationLevel(isolation.id()))
                     .topics();
             if (topics.isEmpty() || !topics.getLast().name().equals(address.topic()))
                 topics.add(new ListOffsetsTopic().setName(address.topic()));

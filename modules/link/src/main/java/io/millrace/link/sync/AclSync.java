@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -67,9 +68,15 @@ public final class AclSync {
 
     public static List<Acl> translate(
             List<Acl> theirs, LinkSpec spec, TopicPlan plan, SourceSnapshot snapshot, ClusterImage image) {
+        // along a chain, denials cannot travel in circles
+        boolean isChain = spec.prefix().isEmpty()
+                && snapshot.report().mirrors().values().stream()
+                        .noneMatch(found -> found.mirror().origin().clusters().contains(image.clusterId()));
+        var copies = snapshot.report().rights().copiedAcls().stream()
+                .filter(acl -> acl.isAllowing() || !isChain)
+                .collect(Collectors.toSet());
         var localTopics = image.readableTopics().stream().map(Topic::name).toList();
-        return new AclTranslation(spec, plan.names(), localTopics)
-                .translate(theirs, new HashSet<>(snapshot.report().rights().copiedAcls()));
+        return new AclTranslation(spec, plan.names(), localTopics).translate(theirs, copies);
     }
 
     /// All ACLs of the source.

@@ -40,7 +40,12 @@ final class DeadLetterSync {
             var sources = theirs.all().stream()
                     .map(source -> local(source, mirrors.get(source.topic()), renaming))
                     .toList();
-            var wanted = new DeadLetterSources(theirs.isAutomatic(), sources, theirs.scannedPartitions());
+            // the source does not know the origin of dead letters that were forwarded to it
+            var own = image.provenance().deadLetterSources(mirror.id()).all().stream()
+                    .filter(source -> source.kind() != DeadLetterSource.Kind.CLAIMED)
+                    .toList();
+            var wanted =
+                    new DeadLetterSources(theirs.isAutomatic(), own, theirs.scannedPartitions()).with(sources, image);
             if (!wanted.equals(image.provenance().deadLetterSources(mirror.id())))
                 commands.add(new LinkCommand.FollowDeadLetters(link.id(), mirror.id(), wanted));
         }

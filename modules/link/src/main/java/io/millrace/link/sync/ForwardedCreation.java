@@ -60,17 +60,22 @@ public final class ForwardedCreation {
 
     /// The link whose source creates a topic; empty if this cluster does. Any thread.
     public static Optional<Link> linkOf(ClusterImage image, NewTopic topic) {
-        var name = topic.name();
-        if (TopicNameRules.isInternal(name)
-                || TopicNameRules.validate(name).isPresent()
-                || name.equals(TopicNameRules.SCHEMAS)
-                || topic.setting(ViewSettings.SOURCE.name()) != null
-                || image.readableTopic(name).isPresent()) return Optional.empty();
+        if (topic.setting(ViewSettings.SOURCE.name()) != null
+                || image.readableTopic(topic.name()).isPresent()) return Optional.empty();
         return image.links().all().stream()
-                .filter(link -> link.mode() == Link.Mode.FORWARDING
-                        && name.startsWith(link.spec().prefix())
-                        && link.spec().topics().matches(sourceName(link, topic)))
+                .filter(link -> forwards(link, topic.name()))
                 .findFirst();
+    }
+
+    /// Whether the link forwards, and selects this local name.
+    public static boolean forwards(Link link, String name) {
+        var prefix = link.spec().prefix();
+        return link.mode() == Link.Mode.FORWARDING
+                && !TopicNameRules.isInternal(name)
+                && TopicNameRules.validate(name).isEmpty()
+                && !name.equals(TopicNameRules.SCHEMAS)
+                && name.startsWith(prefix)
+                && link.spec().topics().matches(name.substring(prefix.length()));
     }
 
     private static String sourceName(Link link, NewTopic topic) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides whether the first member of a group may join in this cluster. So the members of a group can move one by
+/// Decides whether a new member of a group may join in this cluster. So the members of a group can move one by
 /// one, and no record is processed twice.
 ///
 /// Invariant: a group that a link selects starts here only when it has no members at the source, and its last
@@ -154,9 +154,7 @@ public final class GroupGate {
         var waiter = new Waiter(question.link().id(), question.group());
         var decision = Replies.then(
                         belongsHere(question),
-                        isHere -> isHere
-                                ? Replies.answered(Optional.<Trouble>empty())
-                                : check(question, refusals.containsKey(waiter)))
+                        isHere -> isHere ? checkRunning(question) : check(question, refusals.containsKey(waiter)))
                 .map(reply -> {
                     cluster.loop().schedule(DECISION_NS, () -> decisions.remove(question));
                     // otherwise the coordinator here does not answer, which would refuse the member too
@@ -192,6 +190,19 @@ public final class GroupGate {
             case FAILED_OVER -> ifPrompt(handover).map(Reply::of);
             case RENAMED -> ifPrompt(handover).map(_ -> Reply.of(Optional.empty()));
         };
+    }
+
+    /// A further member of a running group waits only if the source says at once that it has members too.
+    private Promise<Reply<Optional<Trouble>>> checkRunning(Question question) {
+        var link = question.link();
+        if (!link.spec().prefix().isEmpty() || question.rule() == Rule.RENAMED || question.rule() == Rule.FAILED_OVER)
+            return Replies.answered(Optional.empty());
+        return ifPrompt(Sources.use(
+                        sources.open(link, cluster.loop()),
+                        source -> Replies.then(
+                                source.metadata(List.of()),
+                                _ -> new GroupHandover(cluster, source, link, question.group(), false).checkMembers())))
+                .map(Reply::of);
     }
 
     /// Empty if the handover fails or takes too long.

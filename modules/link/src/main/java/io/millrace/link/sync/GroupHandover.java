@@ -15,6 +15,7 @@ import io.millrace.model.Promise;
 import io.millrace.model.link.Trouble;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -23,6 +24,15 @@ import org.apache.kafka.common.TopicPartition;
 ///
 /// @param hasWaited whether members were refused a moment ago
 record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, String name, boolean hasWaited) {
+
+    private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(1_300);
+
+    /// For a group that has members here, which may all read local topics.
+    Promise<Reply<Optional<Trouble>>> checkMembers() {
+        return Replies.then(
+                GroupRequests.hasMembers(source, name),
+                hasMembers -> hasMembers ? waitsForMembers() : Replies.answered(Optional.empty()));
+    }
 
     /// Copies the last offsets of the group, or completes with what it waits for. Fails if that is unknown.
     Promise<Reply<Optional<Trouble>>> run() {
@@ -50,7 +60,7 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
 
     private Promise<Reply<Optional<Trouble>>> takeOver(ListedGroup group) {
         return Replies.then(GroupRequests.hasMembers(source, group), hasMembers -> {
-            if (hasMembers) return waitsFor("its members at the source", "stop them; " + exclusion(link, name));
+            if (hasMembers) return waitsForMembers();
             return Replies.then(
                     SourceSnapshot.take(source, link, cluster.image()),
                     snapshot -> Replies.then(
@@ -92,7 +102,7 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                 .collect(Collectors.toSet());
         var mirrored = OffsetLimits.find(cluster, OffsetLimits.followed(image, link, snapshot));
         return Replies.then(
-                copyReturning(group, snapshot),
+                mirrored.flatMap(limits -> copyBetweenRegions(group, snapshot, limits)),
                 _ -> mirrored.flatMap(limits -> Replies.then(
                         GroupRequests.offsets(
                                 source, group, topic -> limits.covers(topic) || planned.contains(topic), true),
@@ -106,18 +116,33 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                         })));
     }
 
-    /// Only [RegionOffsets] replaces local commits, since that needs their history.
-    private Promise<Reply<Boolean>> copyReturning(ListedGroup group, SourceSnapshot snapshot) {
+    private Promise<Reply<Boolean>> copyBetweenRegions(
+            ListedGroup group, SourceSnapshot snapshot, OffsetLimits mirrors) {
         var shared = RegionOffsets.sharedTopics(cluster.image(), link, snapshot);
         if (shared.isEmpty() || group.isShareGroup()) return Replies.answered(true);
         return OffsetLimits.ofTopics(cluster, shared)
-                .flatMap(limits -> Replies.then(
-                        GroupRequests.offsets(source, group, limits::covers, true),
-                        offsets -> write(
-                                group,
-                                limits.translate(offsets).stream()
-                                        .filter(GroupOffset::isOwn)
-                                        .toList())));
+                .flatMap(origins -> copyBetweenRegions(group, mirrors, origins, true));
+    }
+
+    /// A lower commit here is either stale or a reset. Only the rounds of the links know that, so they go first.
+    private Promise<Reply<Boolean>> copyBetweenRegions(
+            ListedGroup group, OffsetLimits mirrors, OffsetLimits origins, boolean mayWait) {
+        return Replies.then(
+                GroupRequests.offsets(source, group, topic -> mirrors.covers(topic) || origins.covers(topic), true),
+                offsets -> {
+                    var regions = new RegionOffsets(cluster);
+                    var mirrored = mirrors.translate(offsets);
+                    var returning = origins.translate(offsets);
+                    return Replies.then(
+                            regions.wouldReplace(
+                                    name,
+                                    Stream.concat(mirrored.stream(), returning.stream())
+                                            .toList()),
+                            isInDoubt -> isInDoubt && mayWait
+                                    ? cluster.after(ROUND_NS)
+                                            .flatMap(_ -> copyBetweenRegions(group, mirrors, origins, false))
+                                    : regions.commit(name, mirrored, returning));
+                });
     }
 
     /// A detached mirror gets no more records, so nobody waits for it.
@@ -149,6 +174,10 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
 
     private boolean isMirror(TopicPartition partition) {
         return OffsetLimits.isMirror(cluster.image(), partition.topic());
+    }
+
+    private Promise<Reply<Optional<Trouble>>> waitsForMembers() {
+        return waitsFor("its members at the source", "stop them; " + exclusion(link, name));
     }
 
     private Promise<Reply<Optional<Trouble>>> waitsForMirrors() {

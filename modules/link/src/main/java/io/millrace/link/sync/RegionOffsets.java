@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// Lets a group change between regions that copy from each other, any number of times. Its offsets in the mirrors
 /// of the source flow back to their origins here, and replace the offsets that it has left behind.
@@ -85,7 +86,7 @@ final class RegionOffsets {
             for (var offset : offsets) {
                 if (!offset.isOwn()) continue;
                 var here = local.get(offset.partition());
-                if (mayReplace && here != null && here.isOwn() && isNewer(group, offset, here)) newer.add(offset);
+                if (mayReplace && replaces(group, offset, here)) newer.add(offset);
                 else others.add(offset);
             }
             var written = Replies.then(
@@ -93,6 +94,17 @@ final class RegionOffsets {
                     _ -> OffsetWriter.commit(cluster, group, others, CommittedOffset.COPIED));
             return Replies.then(written, isCopied -> Replies.map(localOffsets(group, false, offsets), _ -> isCopied));
         });
+    }
+
+    /// Whether [#commit] would replace a local commit.
+    Promise<Reply<Boolean>> wouldReplace(String group, List<GroupOffset> offsets) {
+        return Replies.map(
+                localOffsets(group, false, offsets),
+                local -> offsets.stream().anyMatch(offset -> replaces(group, offset, local.get(offset.partition()))));
+    }
+
+    private boolean replaces(String group, GroupOffset there, @Nullable GroupOffset here) {
+        return there.isOwn() && here != null && here.isOwn() && isNewer(group, there, here);
     }
 
     /// The start offsets of a share group that flow back. They do not say whether they are copies, so none may go

@@ -81,7 +81,7 @@ public record SourceSnapshot(
         return settings;
     }
 
-    static Promise<Reply<List<DescribeConfigsResult>>> describeConfigs(
+    public static Promise<Reply<List<DescribeConfigsResult>>> describeConfigs(
             SourceCluster source, ConfigResource.Kind kind, List<String> names) {
         var request = new DescribeConfigsRequestData()
                 .setResources(names.stream()

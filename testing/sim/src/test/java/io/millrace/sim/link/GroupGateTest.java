@@ -95,6 +95,15 @@ class GroupGateTest {
     }
 
     @Test
+    void aMemberThatReadsALocalTopicDoesNotOpenTheGate() {
+        link.create();
+        mirror.createTopic("local", 1);
+        source.join(Kind.CONSUMER, "g", "t");
+        mirror.join(Kind.CONSUMER, "g", "local");
+        assertWaits("its members at the source");
+    }
+
+    @Test
     void offsetsOfATrialDoNotOpenTheGate() {
         link.create();
         mirror.commit("g", "t", 0, 1);

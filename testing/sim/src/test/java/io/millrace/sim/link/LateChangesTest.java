@@ -64,10 +64,25 @@ class LateChangesTest {
     }
 
     @Test
+    void aStartKeepsAnOpenTransactionWhole() {
+        source.createTopic("t", 1);
+        source.write("t", 0, "old");
+        var producer = source.producer("tx");
+        source.write(producer, "t", 0, "a");
+        link.create(link.spec(false, Long.MAX_VALUE / 2, LinkSpec.UNLIMITED));
+        assertContains("t lacks the first 1 offsets", check());
+        source.write(producer, "t", 0, "b");
+        source.endTransaction(producer, true);
+        sites.untilEquals(List.of("a", "b"), () -> mirror.read("t", 0));
+    }
+
+    @Test
     void whileForwardingATopicIsCreatedAtTheSourceWithItsDefaults() {
         source.createTopic("t", 1);
         link.create();
+        mirror.createTopic("early", 1);
         mirror.run(new LinkRequest.Forward(TestLink.NAME, true));
+        assertContains("selects early, but that is a local topic", check());
         mirror.createTopic("asked", 2);
         mirror.send(
                 1,

@@ -60,10 +60,20 @@ class RegionOffsetsTest {
 
     @Test
     void aGroupThatMovesAtOnceHasItsLastOffsets() {
+        a.commit("g", "t", 0, 2);
         a.run(new LinkRequest.Pause("b"));
         b.commit("g", "a.t", 0, 7);
         a.join(Kind.CONSUMER, "g", "b.t");
         assertEquals(7, a.committed("g", "t", 0));
+    }
+
+    @Test
+    void aResetStaysAlthoughTheGroupStartsAtOnce() {
+        b.commit("g", "a.t", 0, 7);
+        assertOffsets(7, 7);
+        a.commit("g", "t", 0, 1);
+        a.join(Kind.CONSUMER, "g", "b.t");
+        assertOffsets(1, 1);
     }
 
     @Test

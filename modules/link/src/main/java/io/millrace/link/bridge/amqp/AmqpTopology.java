@@ -68,7 +68,7 @@ public final class AmqpTopology implements AutoCloseable {
         var refusal = refusalOf(channel -> channel.basicConsume(
                 spec.remote(),
                 false,
-                Map.of("x-priority", "millrace asks for the type"),
+                Map.of("x-priority", "Millrace asks for the type"),
                 new DefaultConsumer(channel)));
         if (refusal == null)
             connection.disconnect(); // a server that has accepted the consumer takes its deliveries back
