@@ -163,14 +163,17 @@ class RabbitSafetyScenario {
     }
 
     @Test
-    void aUserWhoMayNotSeeTheTypeShadowsThroughAFanoutExchange() throws Exception {
+    void aUserWhoMayNotSeeTheTypeIsWarnedOrShadowsThroughAFanoutExchange() throws Exception {
         declare("hidden", "topic", "#");
         rabbit.control("add_user", "reader", "secret");
         rabbit.control("set_permissions", "reader", "^millrace\\.", "^millrace\\.|^amq\\.default$", ".*");
         var login = Files.writeString(rabbit.file("reader.properties"), "username=reader\npassword=secret");
         var options = "--binding-key # --local hidden --source-config " + login;
 
-        assertRefused("bind a fanout exchange millrace.hidden", options + " --shadow hidden");
+        assertRefused("bind a fanout exchange millrace.hidden", options.replace('#', '1') + " --shadow hidden");
+        commands.createLink("unchecked", options + " --shadow hidden");
+        commands.awaitStatus("unchecked", "may take messages away");
+        commands.run("link delete unchecked --yes");
         rabbit.channel().exchangeDeclare("millrace.hidden", "fanout", true);
         rabbit.channel().exchangeBind("millrace.hidden", "hidden", "#");
         commands.createLink("hidden", options + " --shadow millrace.hidden");

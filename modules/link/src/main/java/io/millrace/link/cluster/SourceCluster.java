@@ -150,7 +150,7 @@ public final class SourceCluster implements Brokers {
     }
 
     private <R extends ApiMessage> Promise<Reply<R>> send(Channel channel, Call<R> call, Duration timeout) {
-        if (isClosed) return Replies.failed("the link has changed");
+        if (isClosed) return Replies.failed("the link has changed, or the source has taken too long");
         return connections
                 .computeIfAbsent(channel, _ -> factory.open(channel.broker(), loop))
                 .send(call, timeout);

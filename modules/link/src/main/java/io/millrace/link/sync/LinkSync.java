@@ -37,8 +37,8 @@ public final class LinkSync {
         this.offsets = new OffsetSync(cluster, source);
     }
 
-    /// Creates and updates the mirrors, views and ACLs. A queue is held at the source, and denials are in
-    /// force, before a mirror is created.
+    /// Creates and updates the mirrors, views and ACLs. A queue is held at the source, and the ACLs are
+    /// compared, before a mirror is created.
     public Promise<Reply<SourceSnapshot>> copyTopics(Link link) {
         var taken = SourceSnapshot.take(source, link, cluster.image());
         taken.thenAccept(reply -> noteSource(link, Replies.failureOf(reply)));

@@ -111,7 +111,7 @@ public final class ShadowQueues implements AutoCloseable {
         var troubles = new ArrayList<Trouble>();
         if (hazard != null) {
             troubles.add(hazard.trouble());
-            if (hazard.isCertain()) return new Binding(null, troubles);
+            if (hazard.harm() == ShadowedExchange.Harm.CERTAIN) return new Binding(null, troubles);
         }
         if (!quorumQueuesReject()) return new Binding(quorumQueue, troubles);
         if (hadBacklog && !classicQueue.equals(binding.queue()))

@@ -31,9 +31,16 @@ public final class ShadowedExchange {
     private static final int MAX_DECLARATIONS = 5;
 
     /// Why a shadow is not known to be safe.
-    ///
-    /// @param isCertain whether it is known to be harmful
-    public record Hazard(Trouble trouble, boolean isCertain) {}
+    public record Hazard(Trouble trouble, Harm harm) {}
+
+    public enum Harm {
+        /// The user may not ask for the type. Earlier releases need no such permission, so the shadow is accepted.
+        UNCHECKED,
+        /// A new shadow is refused.
+        POSSIBLE,
+        /// An existing shadow is unbound too.
+        CERTAIN
+    }
 
     private final AmqpTopology topology;
     private final String name;
@@ -65,7 +72,9 @@ public final class ShadowedExchange {
             if (refusal == null) break;
             if (refusal.isForbidden())
                 return unknown(
-                        "RabbitMQ tells its type only to a user who may configure it", "grant that permission; or, ");
+                        "RabbitMQ tells its type only to a user who may configure it",
+                        "grant that permission; or, ",
+                        hasWeights() ? Harm.POSSIBLE : Harm.UNCHECKED);
             var difference = DIFFERENCE.matcher(String.valueOf(refusal.getMessage()));
             if (!difference.find()) throw refusal;
             var field = difference.group("field");
@@ -79,7 +88,12 @@ public final class ShadowedExchange {
                 flags.add(field);
             }
         }
-        return unknown("RabbitMQ does not tell its type", "");
+        return unknown("RabbitMQ does not tell its type", "", Harm.POSSIBLE);
+    }
+
+    /// The binding keys of a consistent-hash exchange are numbers.
+    private boolean hasWeights() {
+        return bindingKeys.stream().allMatch(key -> key.matches("\\d+"));
     }
 
     private @Nullable AmqpException declare(Map<String, Object> arguments) throws AmqpException {
@@ -93,12 +107,12 @@ public final class ShadowedExchange {
     }
 
     private Optional<Hazard> hazardOfType(String other) {
-        if (!DIVIDING_TYPES.contains(other)) return unknown("it has the type " + other, "");
+        if (!DIVIDING_TYPES.contains(other)) return unknown("it has the type " + other, "", Harm.POSSIBLE);
         var trouble = new Trouble(
                 "exchange %s cannot be shadowed: its type %s gives each message to one queue, so the real queues would lose what the shadow gets"
                         .formatted(name, other),
                 "shadow an exchange that routes to it, or move its queues with --drain");
-        return Optional.of(new Hazard(trouble, true));
+        return Optional.of(new Hazard(trouble, Harm.CERTAIN));
     }
 
     /// An alternate exchange gets only what matches no binding. A shadow's binding to a headers exchange matches
@@ -114,15 +128,15 @@ public final class ShadowedExchange {
                 type.equals("topic")
                         ? "create the link with only the binding keys of the real queues"
                         : "give a fanout exchange the bindings of the real queues, and shadow that");
-        return Optional.of(new Hazard(trouble, false));
+        return Optional.of(new Hazard(trouble, Harm.POSSIBLE));
     }
 
-    private Optional<Hazard> unknown(String reason, String firstRemedy) {
+    private Optional<Hazard> unknown(String reason, String firstRemedy, Harm harm) {
         var trouble = new Trouble(
                 "a shadow of exchange %s may take messages away from its queues: %s".formatted(name, reason),
                 firstRemedy
                         + "if it gives a message to every queue that matches, bind a fanout exchange millrace.%s to it, and shadow that"
                                 .formatted(name));
-        return Optional.of(new Hazard(trouble, false));
+        return Optional.of(new Hazard(trouble, harm));
     }
 }

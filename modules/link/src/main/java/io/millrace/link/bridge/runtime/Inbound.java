@@ -47,17 +47,21 @@ final class Inbound implements Direction {
         target.requireTopic();
         // a link that exists reports its hazard as a trouble, and can still get new credentials
         boolean isNew = parts.kafka().image().links().find(parts.link()).isEmpty();
-        var hazard = isNew ? hazard().orElse(null) : null;
-        if (hazard != null) throw new ClientException(new Failure.Conflict(hazard.reason(), hazard.remedy()));
-        return shadow != null
-                ? "from now on; what matches the binding keys no longer counts as unroutable, for mandatory publishers or an alternate exchange"
-                : "its messages are removed from RabbitMQ";
+        if (shadow == null) {
+            if (isNew && topology.isStream()) throw refusal(streamTrouble());
+            return "its messages are removed from RabbitMQ";
+        }
+        var note =
+                "from now on; what matches the binding keys no longer counts as unroutable, for mandatory publishers or an alternate exchange";
+        var hazard =
+                isNew ? new ShadowedExchange(topology, parts.spec()).hazard().orElse(null) : null;
+        if (hazard == null) return note;
+        if (hazard.harm() != ShadowedExchange.Harm.UNCHECKED) throw refusal(hazard.trouble());
+        return "%s. WARNING: %s".formatted(note, hazard.trouble().reason());
     }
 
-    private Optional<Trouble> hazard() throws IOException {
-        if (shadow != null)
-            return new ShadowedExchange(topology, parts.spec()).hazard().map(ShadowedExchange.Hazard::trouble);
-        return topology.isStream() ? Optional.of(streamTrouble()) : Optional.empty();
+    private static ClientException refusal(Trouble trouble) {
+        return new ClientException(new Failure.Conflict(trouble.reason(), trouble.remedy()));
     }
 
     private Trouble streamTrouble() {
