@@ -131,7 +131,7 @@ public final class Promotion {
             var busy = noteEnds(mirrors, before, ends.areAllFenced());
             var obstacle = busy.isEmpty() ? firstObstacle(mirrors, leaders, leader -> shortfall(leader, before)) : busy;
             if (!obstacle.isEmpty()) return Replies.failed(obstacle);
-            var copied = Replies.then(delayLog.run(mirrors), _ -> sync.copyLastOffsets(link, mirrors));
+            var copied = Replies.then(delayLog.run(mirrors), _ -> sync.copyLastOffsets(link, mirrors, snapshot));
             return Replies.then(
                     copied,
                     _ -> Replies.then(

@@ -35,7 +35,7 @@ public final class GroupGate {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupGate.class);
 
-    /// For how long a decision holds, since members that are refused ask again at once.
+    /// For how long a refusal holds, since members that are refused ask again at once.
     private static final long DECISION_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /// For how long the source is awaited if a group can start without it.
@@ -113,7 +113,7 @@ public final class GroupGate {
                 .toList();
     }
 
-    /// Empty if the member reads nothing that the link copies.
+    /// Empty if the member reads nothing that concerns the link.
     private Optional<Rule> ruleOf(Link link, Collection<String> topics) {
         var image = cluster.image();
         var mirrors = topics.isEmpty()
@@ -127,7 +127,10 @@ public final class GroupGate {
                 && (topics.isEmpty()
                         || topics.stream()
                                 .anyMatch(topic -> image.readableTopic(topic).isEmpty()));
-        if (mirrors.isEmpty() && !mayGetMirrors) return Optional.empty();
+        // the group may come from another region, which mirrors these topics
+        if (mirrors.isEmpty() && !mayGetMirrors)
+            return Optional.of(Rule.RENAMED)
+                    .filter(_ -> !isEnded && !link.spec().prefix().isEmpty());
         boolean isRenamed = !link.spec().prefix().isEmpty()
                 || mirrors.stream()
                         .anyMatch(
@@ -156,12 +159,14 @@ public final class GroupGate {
                         belongsHere(question),
                         isHere -> isHere ? checkRunning(question) : check(question, refusals.containsKey(waiter)))
                 .map(reply -> {
-                    cluster.loop().schedule(DECISION_NS, () -> decisions.remove(question));
+
                     // otherwise the coordinator here does not answer, which would refuse the member too
                     return reply instanceof Reply.Answered<Optional<Trouble>> obstacle
                             && note(waiter, obstacle.value().orElse(null));
                 });
         decisions.put(question, decision);
+        decision.thenAccept(
+                isAllowed -> cluster.loop().schedule(isAllowed ? 0 : DECISION_NS, () -> decisions.remove(question)));
         return decision;
     }
 

@@ -100,7 +100,7 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                         plan.topics().stream().map(topic -> topic.origin().topic()),
                         plan.views().stream().map(TopicPlan.CopiedView::sourceName))
                 .collect(Collectors.toSet());
-        var mirrored = OffsetLimits.find(cluster, OffsetLimits.followed(image, link, snapshot));
+        var mirrored = OffsetLimits.find(cluster, OffsetLimits.followed(image, link, snapshot), snapshot);
         return Replies.then(
                 mirrored.flatMap(limits -> copyBetweenRegions(group, snapshot, limits)),
                 _ -> mirrored.flatMap(limits -> Replies.then(
@@ -120,7 +120,7 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
             ListedGroup group, SourceSnapshot snapshot, OffsetLimits mirrors) {
         var shared = RegionOffsets.sharedTopics(cluster.image(), link, snapshot);
         if (shared.isEmpty() || group.isShareGroup()) return Replies.answered(true);
-        return OffsetLimits.ofTopics(cluster, shared)
+        return OffsetLimits.ofTopics(cluster, shared, snapshot)
                 .flatMap(origins -> copyBetweenRegions(group, mirrors, origins, true));
     }
 

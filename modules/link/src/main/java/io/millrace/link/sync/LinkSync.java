@@ -61,8 +61,9 @@ public final class LinkSync {
     }
 
     /// Fails unless all offsets in these mirrors are stable, and copied.
-    public Promise<Reply<List<Trouble>>> copyLastOffsets(Link link, List<MirroredTopic> mirrors) {
-        return note(Part.OFFSETS, offsets.runLast(link, mirrors));
+    public Promise<Reply<List<Trouble>>> copyLastOffsets(
+            Link link, List<MirroredTopic> mirrors, SourceSnapshot snapshot) {
+        return note(Part.OFFSETS, offsets.runLast(link, mirrors, snapshot));
     }
 
     /// Tells a Millrace source that a link is deleted.

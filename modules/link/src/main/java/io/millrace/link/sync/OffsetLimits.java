@@ -8,6 +8,7 @@ import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.Links;
 import io.millrace.metadata.image.MirroredTopic;
 import io.millrace.metadata.image.Topic;
+import io.millrace.metadata.image.TopicView;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +51,7 @@ public final class OffsetLimits {
     }
 
     /// Asks the leaders of the mirrors.
-    static Promise<OffsetLimits> find(LocalCluster cluster, List<MirroredTopic> mirrors) {
+    static Promise<OffsetLimits> find(LocalCluster cluster, List<MirroredTopic> mirrors, SourceSnapshot snapshot) {
         var copying =
                 mirrors.stream().filter(mirror -> mirror.state().isCopying()).toList();
         return cluster.replicasOf(MirroredTopic.ids(copying)).map(replicas -> {
@@ -59,7 +61,8 @@ public final class OffsetLimits {
                 limits.addTargets(
                         cluster.image(),
                         mirror.id(),
-                        new Renaming(mirror.origin().topic(), mirror.name()));
+                        new Renaming(mirror.origin().topic(), mirror.name()),
+                        snapshot::hasView);
                 for (var id : mirror.partitions())
                     limits.addEnd(id, cluster.image().links(), leaders.get(id));
             }
@@ -70,13 +73,13 @@ public final class OffsetLimits {
     /// For offsets in the mirrors of a source.
     ///
     /// @param topics of this cluster that have the same records, by the names of these mirrors
-    static Promise<OffsetLimits> ofTopics(LocalCluster cluster, Map<String, Topic> topics) {
+    static Promise<OffsetLimits> ofTopics(LocalCluster cluster, Map<String, Topic> topics, SourceSnapshot snapshot) {
         return cluster.replicasOf(topics.values().stream().map(Topic::id).toList())
                 .map(replicas -> {
                     var limits = new OffsetLimits();
                     var image = cluster.image();
-                    topics.forEach(
-                            (there, topic) -> limits.addTargets(image, topic.id(), new Renaming(there, topic.name())));
+                    topics.forEach((there, topic) ->
+                            limits.addTargets(image, topic.id(), new Renaming(there, topic.name()), snapshot::hasView));
                     replicas.leaders().forEach((id, leader) -> {
                         if (image.links().isReadOnly(id.topicId())) limits.addEnd(id, image.links(), leader);
                         else limits.ends.put(id, leader.committedEnd());
@@ -89,7 +92,7 @@ public final class OffsetLimits {
     public static OffsetLimits atForks(ClusterImage image, List<MirroredTopic> mirrors) {
         var limits = new OffsetLimits();
         for (var mirror : mirrors) {
-            limits.addTargets(image, mirror.id(), new Renaming(mirror.name(), mirror.name()));
+            limits.addTargets(image, mirror.id(), new Renaming(mirror.name(), mirror.name()), (_, _) -> true);
             for (var id : mirror.partitions()) {
                 var fork = image.links().partition(id).fork();
                 if (fork != null) limits.ends.put(id, fork.offset());
@@ -98,10 +101,13 @@ public final class OffsetLimits {
         return limits;
     }
 
-    private void addTargets(ClusterImage image, Uuid topic, Renaming renaming) {
+    /// @param hasTwin whether the offsets in the namesake of a view mean the same
+    private void addTargets(
+            ClusterImage image, Uuid topic, Renaming renaming, BiPredicate<TopicView, Renaming> hasTwin) {
         targets.put(renaming.there(), new Target(renaming.here(), topic));
         for (var view : image.viewsOf(topic))
-            targets.putIfAbsent(renaming.toSource(view.name()), new Target(view.name(), topic));
+            if (hasTwin.test(view, renaming))
+                targets.putIfAbsent(renaming.toSource(view.name()), new Target(view.name(), topic));
     }
 
     /// A leader that knows its lag has compared its log with the source's log. During a pause it compares nothing,

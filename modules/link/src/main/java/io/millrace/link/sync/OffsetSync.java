@@ -51,15 +51,15 @@ final class OffsetSync {
         if ((mirrors.isEmpty() && shared.isEmpty())
                 || link.spec().groups().included().isEmpty()) return Replies.answered(List.of());
         var kind = !shared.isEmpty() || RegionOffsets.isRegion(link, snapshot) ? Kind.BETWEEN_REGIONS : Kind.ONE_WAY;
-        return OffsetLimits.find(cluster, mirrors)
-                .flatMap(limits -> OffsetLimits.ofTopics(cluster, shared)
+        return OffsetLimits.find(cluster, mirrors, snapshot)
+                .flatMap(limits -> OffsetLimits.ofTopics(cluster, shared, snapshot)
                         .flatMap(returning -> run(new Round(link, limits, returning, kind, new TreeMap<>(known)))));
     }
 
     /// The same, but fails unless all offsets are stable and copied.
-    Promise<Reply<List<Trouble>>> runLast(Link link, List<MirroredTopic> mirrors) {
+    Promise<Reply<List<Trouble>>> runLast(Link link, List<MirroredTopic> mirrors, SourceSnapshot snapshot) {
         if (mirrors.isEmpty() || link.spec().groups().included().isEmpty()) return Replies.answered(List.of());
-        return OffsetLimits.find(cluster, mirrors)
+        return OffsetLimits.find(cluster, mirrors, snapshot)
                 .flatMap(limits -> limits.areKnown(mirrors)
                         ? run(new Round(link, limits, new OffsetLimits(), Kind.FINAL, new TreeMap<>(known)))
                         : Replies.failed("a partition has lost contact with the source"));

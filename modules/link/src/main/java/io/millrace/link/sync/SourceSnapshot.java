@@ -1,5 +1,6 @@
 package io.millrace.link.sync;
 
+import io.millrace.config.ViewSettings;
 import io.millrace.link.cluster.LinkQueries;
 import io.millrace.link.cluster.Replies;
 import io.millrace.link.cluster.SourceCluster;
@@ -12,6 +13,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirroredTopic;
+import io.millrace.metadata.image.TopicView;
 import io.millrace.model.Promise;
 import io.millrace.model.link.MirrorState;
 import java.util.List;
@@ -94,6 +96,14 @@ public record SourceSnapshot(
                 source.sendToAny(
                         new Call<>(ApiKeys.DESCRIBE_CONFIGS, 1, 4, _ -> request, DescribeConfigsResponseData.class)),
                 DescribeConfigsResponseData::results);
+    }
+
+    /// Whether the source has a view of the same name, topic and filter.
+    boolean hasView(TopicView local, Renaming topic) {
+        var theirs = settings.get(topic.toSource(local.name()));
+        return theirs != null
+                && theirs.text(ViewSettings.SOURCE).equals(topic.there())
+                && theirs.text(ViewSettings.FILTER).equals(local.filter().text());
     }
 
     /// Whether the source of a mirror has since been made a mirror of it.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.sim.client.SiteMember.Kind;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,7 +64,7 @@ class RegionOffsetsTest {
         a.commit("g", "t", 0, 2);
         a.run(new LinkRequest.Pause("b"));
         b.commit("g", "a.t", 0, 7);
-        a.join(Kind.CONSUMER, "g", "b.t");
+        a.join(Kind.CONSUMER, "g", "t");
         assertEquals(7, a.committed("g", "t", 0));
     }
 
@@ -74,6 +75,17 @@ class RegionOffsetsTest {
         a.commit("g", "t", 0, 1);
         a.join(Kind.CONSUMER, "g", "b.t");
         assertOffsets(1, 1);
+    }
+
+    @Test
+    void viewsThatShareOnlyTheirNameShareNoOffsets() {
+        sites.ok(a.admin.createTopic("v", -1, -1, Map.of("view.source", "t", "view.filter", "x = '1'")));
+        sites.ok(b.admin.createTopic("v", -1, -1, Map.of("view.source", "a.t", "view.filter", "x = '2'")));
+        a.commit("g", "v", 0, 7);
+        sites.runFor(8_000);
+
+        assertEquals(-1, b.committed("g", "v", 0));
+        assertEquals(7, b.committed("g", "a.v", 0));
     }
 
     @Test
