@@ -266,6 +266,7 @@ final class BackgroundSync {
         cancelRequests();
         recoveryPoint = Math.min(recoveryPoint, end);
         syncedBaseOffset = -1;
+        partitionDir.checkpoints().lowerHighWatermark(partitionDir.name(), end);
         partitionDir.checkpoints().setRecoveryPoint(partitionDir.name(), recoveryPoint);
         partitionDir.checkpoints().write();
         writeEpochs(epochs);

@@ -51,6 +51,18 @@ class LostFilesTest {
         rig.work.runDelayed();
     }
 
+    @Test
+    void theHighWatermarkOfTruncatedRecordsDoesNotCoverTheirSuccessors() throws Exception {
+        var log = rig.open();
+        append(log, 1, 2);
+        log.truncateTo(3);
+        for (int i = 0; i < 5; i++) log.append(LogFixture.batch(2, 20, 1), 2);
+        log.write();
+        rig.close();
+
+        assertEquals(3, rig.open().checkpointedHighWatermark());
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void readersSeeNoDifferenceUnlessRecordsAreReportedLost(boolean isKilled) throws Exception {

@@ -142,6 +142,11 @@ public final class OffsetCheckpoints {
         if (highWatermarks.put(name, offset)) writeSoon();
     }
 
+    /// Lowers the high watermark to `offset` if it is higher.
+    public synchronized void lowerHighWatermark(PartitionName name, long offset) {
+        if (highWatermarks.get(name) > offset) setHighWatermark(name, offset);
+    }
+
     public synchronized void setRecoveryPoint(PartitionName name, long offset) {
         if (recoveryPoints.put(name, offset)) writeSoon();
     }
