@@ -5,6 +5,7 @@ import io.millrace.link.cluster.SourceCluster;
 import io.millrace.link.cluster.Sources;
 import io.millrace.link.connection.Reply;
 import io.millrace.link.query.ReplicaReport;
+import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirrorPartition.Fork;
 import io.millrace.model.PartitionId;
@@ -189,9 +190,16 @@ public final class ShardMirrors {
                 cluster.nodeId(),
                 role,
                 partition.highWatermark(),
-                partition.lastStableOffset(),
+                stableEnd(partition),
                 truncationOf(partition),
                 copy == null ? lastKnown : copy.report());
+    }
+
+    /// The last stable offset is never before the log start, but an open transaction may be.
+    private static long stableEnd(Partition partition) {
+        return partition.mirror().openTransactions().stream()
+                .mapToLong(ProducerView::txnFirstOffset)
+                .reduce(partition.lastStableOffset(), Math::min);
     }
 
     private ReplicaReport.Truncation truncationOf(Partition partition) {

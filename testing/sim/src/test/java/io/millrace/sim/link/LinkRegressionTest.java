@@ -29,6 +29,18 @@ class LinkRegressionTest {
     }
 
     @Test
+    void aPromotionWaitsForATransactionWhoseRecordsAreDeleted() {
+        source.createTopic("t", 1);
+        source.write(source.producer("id"), "t", 0, "a");
+        link.create();
+        sites.ok(source.admin.deleteRecords("t", 0, 1));
+        sites.untilEquals(1L, () -> destination.startOffset("t", 0));
+
+        link.beginPromotion(2_000);
+        sites.until(link::status, status -> status.progress().contains("rolled back: t-0 has an open transaction"));
+    }
+
+    @Test
     void aMarkerThatCompactionHasRemovedCannotBeSkipped() {
         createTable();
         var producer = source.producer("id");
