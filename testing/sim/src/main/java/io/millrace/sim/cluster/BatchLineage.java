@@ -100,7 +100,9 @@ public final class BatchLineage {
     }
 
     /// The high watermark of a node has passed this batch.
-    void onCommitted(int node, BatchId batchId) {
+    ///
+    /// @param batch as that node has it
+    void onCommitted(int node, BatchId batchId, RecordBatch batch) {
         var first = committed.putIfAbsent(batchId.baseOffset(), batchId);
         if (first != null && !first.equals(batchId)) {
             throw new InvariantViolation(
@@ -109,6 +111,11 @@ public final class BatchLineage {
         }
         var info = batches.get(batchId);
         if (first != null || info == null) return;
+        // each leader of a mirror copies what is not committed yet, and the source may compact it in between
+        if (isMirror && isCompacted) {
+            info = new BatchInfo(hash(batch), null, info.producerFields(), batch);
+            batches.put(batchId, info);
+        }
         // a mirror may get a batch that compaction has emptied, whose transaction has ended
         if (info.original().recordCount() > 0 || info.original().isControl())
             transactions.onCommitted(batchId.baseOffset(), info.producerFields());
@@ -193,7 +200,8 @@ public final class BatchLineage {
         var kept = new BatchLineage(id, isCompacted);
         for (var batchId : committed.headMap(end).values()) {
             kept.batches.put(batchId, Objects.requireNonNull(batches.get(batchId)));
-            kept.onCommitted(-1, batchId);
+            kept.onCommitted(
+                    -1, batchId, Objects.requireNonNull(batches.get(batchId)).original());
         }
         kept.deletedBefore = deletedBefore;
         kept.purgedEnd = purgedEnd;

@@ -23,7 +23,7 @@ final class ReplicaModel {
     /// A batch of this replica.
     ///
     /// @param endOffset the offset after its last record; compaction does not change it
-    private record ReplicaBatch(BatchId batchId, long endOffset) {}
+    private record ReplicaBatch(BatchId batchId, long endOffset, RecordBatch content) {}
 
     private final Host host;
     private final int node;
@@ -203,8 +203,8 @@ final class ReplicaModel {
         // batches are committed atomically
         while (committedBatches < batches.size()
                 && batches.get(committedBatches).endOffset() <= highWatermark) {
-            var batch = batches.get(committedBatches++).batchId();
-            if (batch.baseOffset() >= start) lineage.onCommitted(node, batch);
+            var batch = batches.get(committedBatches++);
+            if (batch.batchId().baseOffset() >= start) lineage.onCommitted(node, batch.batchId(), batch.content());
         }
     }
 
@@ -217,7 +217,7 @@ final class ReplicaModel {
             throw new InvariantViolation(
                     "R9", "%s, but no records from %d to %s".formatted(this, Math.max(endOffset, start), batch));
         var added = lineage.add(node, batch, batch.baseOffset() <= start ? null : lastBatchFrom(start));
-        batches.add(new ReplicaBatch(added, batch.endOffset()));
+        batches.add(new ReplicaBatch(added, batch.endOffset(), batch));
     }
 
     /// Checks that the last stable offset does not decrease, and that no transaction before it is open (T2).

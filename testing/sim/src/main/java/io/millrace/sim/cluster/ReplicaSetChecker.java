@@ -167,10 +167,13 @@ final class ReplicaSetChecker {
         replicas.clear();
     }
 
+    /// A follower that has truncated may get new records before its own image says that the truncation is over.
     boolean hasToTruncate(Partition replica) {
         return truncationEpoch >= 0
                 && (replica.state().leaderEpoch() < truncationEpoch
-                        || (!replica.isOffline() && replica.mirror().pendingTruncation() >= 0));
+                        || (isTruncating
+                                && !replica.isOffline()
+                                && replica.mirror().pendingTruncation() >= 0));
     }
 
     /// Checks that all replicas that can be elected leader have all committed records on their disks.

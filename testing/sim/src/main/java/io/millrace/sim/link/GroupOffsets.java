@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /// Commits offsets where the topics are written, and checks their copies (K4).
 ///
@@ -28,7 +29,8 @@ final class GroupOffsets {
         /// The lowest offset of a commit that may still arrive.
         long late = Long.MAX_VALUE;
 
-        boolean hasLocalCommit;
+        /// The mirror in which a group has committed 0. That offset goes when the mirror is copied anew.
+        Uuid committedIn = Uuid.ZERO_UUID;
     }
 
     private final LinkRun run;
@@ -92,9 +94,18 @@ final class GroupOffsets {
         var term = term();
         var group = movedGroup();
         if (!region.areMirrors(MirrorState::isCopying)) return Promise.completed(true);
-        if (!term.hasLocalCommit) return commit(region, group, 0).map(outcome -> term.hasLocalCommit = outcome.isOk());
+        var topic = region.image().topic(PARTITION.topic()).orElseThrow().id();
+        if (!term.committedIn.equals(topic)) {
+            boolean isKnown =
+                    region.site.knowsEverywhere(image -> image.topic(topic).isPresent());
+            return commit(region, group, 0)
+                    .map(outcome -> term.committedIn = outcome.isOk() && isKnown ? topic : Uuid.ZERO_UUID);
+        }
         return read(region, group).map(outcome -> {
-            if (term == term() && outcome.isOk() && outcome.value() != 0)
+            if (term == term()
+                    && outcome.isOk()
+                    && outcome.value() != 0
+                    && !region.image().wasDeleted(topic))
                 throw new InvariantViolation(
                         "K4", "%s has committed 0 in %s, and is at %d now".formatted(group, region, outcome.value()));
             return outcome;

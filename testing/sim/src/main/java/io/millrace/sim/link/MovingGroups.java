@@ -18,6 +18,9 @@ final class MovingGroups {
 
     private static final int PATIENCE_MS = 2_500;
 
+    /// Then the old member leaves, for which a reversal may be waiting.
+    private static final int MAX_ATTEMPTS = 8;
+
     /// After the last fault, a node may take the source for unreachable for so long.
     private static final int RECOVERY_MS = 20_000;
 
@@ -28,6 +31,7 @@ final class MovingGroups {
     private final SplittableRandom random;
     private final Function<Region, SiteClient> clients;
     private int groupCount;
+    private int attempts;
 
     /// Null unless an old member is in its group.
     private @Nullable Move move;
@@ -40,7 +44,11 @@ final class MovingGroups {
 
     void start() {
         run.repeat(
-                random, 500, () -> move == null ? begin() : random.nextInt(5) == 0 ? finish(move) : tryToOverlap(move));
+                random,
+                500,
+                () -> move == null
+                        ? begin()
+                        : random.nextInt(5) == 0 || attempts++ >= MAX_ATTEMPTS ? finish(move) : tryToOverlap(move));
     }
 
     /// Checks that a group starts once it has left the source.
@@ -68,9 +76,11 @@ final class MovingGroups {
                 new SiteMember(clients.apply(run.standby()), kind, group, LinkRunSpec.EVENTS));
     }
 
-    /// A node that has not heard of the link yet lets every group start.
+    /// A node that has not heard of the link yet lets every group start, and so does a link without mirrors.
     private Promise<?> begin() {
-        if (!run.standby().hasLinkEverywhere(link -> link.mode() != Link.Mode.ENDED)) return Promise.completed(true);
+        if (!run.standby().hasLinkEverywhere(link -> link.mode() != Link.Mode.ENDED)
+                || !run.standby().areMirrors(state -> !state.isDetached())) return Promise.completed(true);
+        attempts = 0;
         var begun = newMove();
         return begun.old().join().map(code -> {
             if (code == Errors.NONE) move = begun;

@@ -1,6 +1,7 @@
 package io.millrace.sim.link;
 
 import io.millrace.model.Promise;
+import io.millrace.model.record.RecordBatch;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.client.Outcome;
 import io.millrace.sim.client.ProducerSession;
@@ -90,7 +91,8 @@ final class MovingProducer {
             case NONE, DUPLICATE_SEQUENCE_NUMBER -> {}
             case POLICY_VIOLATION -> region = run.other(region);
             case OUT_OF_ORDER_SEQUENCE_NUMBER -> {
-                if (!run.hasFailedOver && run.ledger.deletedBefore(partition) == 0) throw refused(first);
+                if (!run.hasFailedOver && run.ledger.deletedBefore(partition) == 0 && !wasCompactedAway())
+                    throw refused(first);
                 session = null;
                 unanswered.clear();
             }
@@ -98,6 +100,20 @@ final class MovingProducer {
                 if (!first.isRetriable()) throw refused(first);
             }
         }
+    }
+
+    /// Whether compaction has deleted the original of a retry before it was copied (K2).
+    private boolean wasCompactedAway() {
+        return partition.topic().equals(LinkRunSpec.TABLE) && hasOriginal(run.other(region)) && !hasOriginal(region);
+    }
+
+    private boolean hasOriginal(Region cluster) {
+        var retry = new RecordBatch(unanswered.getFirst().bytes(), 0);
+        var history = cluster.history(partition);
+        return history != null
+                && history.lineage.committedFrom(0).stream()
+                        .anyMatch(batch -> batch.producerId() == retry.producerId()
+                                && batch.baseSequence() == retry.baseSequence());
     }
 
     private InvariantViolation refused(Outcome<?> outcome) {
