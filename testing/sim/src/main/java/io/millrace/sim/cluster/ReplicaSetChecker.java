@@ -64,7 +64,7 @@ final class ReplicaSetChecker {
     /// @param image     the latest cluster image of any node
     void onIteration(HostProcess process, Partition partition, ClusterImage loopImage, ClusterImage image) {
 
-        if (!lineage.mayHaveGaps() && loopImage.links().mirror(id.topicId()) != null) lineage.onMirrored();
+        if (loopImage.links().mirror(id.topicId()) != null) lineage.onMirrored();
         var replica = replicas.get(process.host().number());
         if (partition.isOffline()) {
             if (replica != null) replica.onOffline(partition);
