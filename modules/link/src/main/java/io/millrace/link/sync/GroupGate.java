@@ -184,30 +184,34 @@ public final class GroupGate {
                 else outages.remove(link.id());
                 return reply;
             });
+            var attempt = new GroupHandover(cluster, source, link, question.group(), hasWaited);
             return Replies.then(
-                    contact, _ -> new GroupHandover(cluster, source, link, question.group(), hasWaited).run());
+                    contact, _ -> question.rule() == Rule.RENAMED ? attempt.runBetweenRegions() : attempt.run());
         });
         return switch (question.rule()) {
             case MOVING, PROMOTED ->
                 handover.flatMap(reply -> reply instanceof Reply.Failed<?> failure
                         ? inDoubt(question, failure.reason())
                         : Promise.completed(reply));
-            case FAILED_OVER -> ifPrompt(handover).map(Reply::of);
-            case RENAMED -> ifPrompt(handover).map(_ -> Reply.of(Optional.empty()));
+            case FAILED_OVER, RENAMED -> ifPrompt(handover).map(Reply::of);
         };
     }
 
-    /// A further member of a running group waits only if the source says at once that it has members too.
+    /// A further member of a running group waits only if the source answers at once. The other members may all
+    /// read local topics.
     private Promise<Reply<Optional<Trouble>>> checkRunning(Question question) {
         var link = question.link();
         if (!link.spec().prefix().isEmpty() || question.rule() == Rule.RENAMED || question.rule() == Rule.FAILED_OVER)
             return Replies.answered(Optional.empty());
-        return ifPrompt(Sources.use(
-                        sources.open(link, cluster.loop()),
-                        source -> Replies.then(
-                                source.metadata(List.of()),
-                                _ -> new GroupHandover(cluster, source, link, question.group(), false).checkMembers())))
-                .map(Reply::of);
+        return Replies.then(
+                hasCommitted(question),
+                hasMoved -> ifPrompt(Sources.use(sources.open(link, cluster.loop()), source -> {
+                            var handover = new GroupHandover(cluster, source, link, question.group(), false);
+                            return Replies.then(
+                                    source.metadata(List.of()),
+                                    _ -> hasMoved ? handover.checkMembers() : handover.run());
+                        }))
+                        .map(Reply::of));
     }
 
     /// Empty if the handover fails or takes too long.

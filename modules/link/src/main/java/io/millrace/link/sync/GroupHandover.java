@@ -27,7 +27,18 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
 
     private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(1_300);
 
-    /// For a group that has members here, which may all read local topics.
+    /// For a group that may run in both clusters. It waits only if it has left another region, for the mirrors.
+    Promise<Reply<Optional<Trouble>>> runBetweenRegions() {
+        return Replies.then(
+                run(),
+                obstacle -> obstacle.equals(Optional.of(laggingMirrors()))
+                        ? Replies.map(
+                                SourceSnapshot.take(source, link, cluster.image()),
+                                snapshot -> obstacle.filter(_ -> RegionOffsets.isRegion(link, snapshot)))
+                        : Replies.answered(Optional.empty()));
+    }
+
+    /// For a group that has its offsets here.
     Promise<Reply<Optional<Trouble>>> checkMembers() {
         return Replies.then(
                 GroupRequests.hasMembers(source, name),
@@ -121,12 +132,11 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
         var shared = RegionOffsets.sharedTopics(cluster.image(), link, snapshot);
         if (shared.isEmpty() || group.isShareGroup()) return Replies.answered(true);
         return OffsetLimits.ofTopics(cluster, shared, snapshot)
-                .flatMap(origins -> copyBetweenRegions(group, mirrors, origins, true));
+                .flatMap(origins -> copyBetweenRegions(group, mirrors, origins));
     }
 
-    /// A lower commit here is either stale or a reset. Only the rounds of the links know that, so they go first.
-    private Promise<Reply<Boolean>> copyBetweenRegions(
-            ListedGroup group, OffsetLimits mirrors, OffsetLimits origins, boolean mayWait) {
+    /// A lower commit here is either stale or a reset. Only the rounds of the links know that, so one is awaited.
+    private Promise<Reply<Boolean>> copyBetweenRegions(ListedGroup group, OffsetLimits mirrors, OffsetLimits origins) {
         return Replies.then(
                 GroupRequests.offsets(source, group, topic -> mirrors.covers(topic) || origins.covers(topic), true),
                 offsets -> {
@@ -138,10 +148,16 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
                                     name,
                                     Stream.concat(mirrored.stream(), returning.stream())
                                             .toList()),
-                            isInDoubt -> isInDoubt && mayWait
-                                    ? cluster.after(ROUND_NS)
-                                            .flatMap(_ -> copyBetweenRegions(group, mirrors, origins, false))
-                                    : regions.commit(name, mirrored, returning));
+                            isInDoubt -> {
+                                if (!isInDoubt || link.isPaused()) return regions.commit(name, mirrored, returning);
+                                return Replies.then(
+                                        write(
+                                                group,
+                                                returning.stream()
+                                                        .filter(GroupOffset::isOwn)
+                                                        .toList()),
+                                        _ -> cluster.after(ROUND_NS).map(Reply::of));
+                            });
                 });
     }
 
@@ -181,14 +197,21 @@ record GroupHandover(LocalCluster cluster, SourceCluster source, Link link, Stri
     }
 
     private Promise<Reply<Optional<Trouble>>> waitsForMirrors() {
-        return waitsFor(
+        return Replies.answered(Optional.of(laggingMirrors()));
+    }
+
+    private Trouble laggingMirrors() {
+        return waiting(
                 "the mirrors to reach its offsets",
                 link.isPaused() ? "type `millrace link resume " + link.name() + "`" : "");
     }
 
     private Promise<Reply<Optional<Trouble>>> waitsFor(String what, String remedy) {
-        return Replies.answered(
-                Optional.of(new Trouble("group " + SourceText.excerpt(name) + " waits for " + what, remedy)));
+        return Replies.answered(Optional.of(waiting(what, remedy)));
+    }
+
+    private Trouble waiting(String what, String remedy) {
+        return new Trouble("group " + SourceText.excerpt(name) + " waits for " + what, remedy);
     }
 
     /// A group may have an offset beyond the end of its partition, which no mirror would ever reach.

@@ -90,7 +90,7 @@ final class TopicSearch {
                                     .formatted(
                                             hasDelays
                                                     ? "records and deletions"
-                                                    : "transactions, deletions and the records that followed them",
+                                                    : "delayed records, transactions, deletions and the records that followed them",
                                             Instant.ofEpochMilli(backup.wallMs()),
                                             Instant.ofEpochMilli(nextMs))));
         return hasDelays ? Promise.completed(StoreResult.of(Optional.of(source))) : withLaterUploads(source);

@@ -98,9 +98,14 @@ class GroupGateTest {
     void aMemberThatReadsALocalTopicDoesNotOpenTheGate() {
         link.create();
         mirror.createTopic("local", 1);
-        source.join(Kind.CONSUMER, "g", "t");
+        link.pause();
+        source.commit("g", "t", 0, 2);
+        var member = source.join(Kind.CONSUMER, "g", "t");
         mirror.join(Kind.CONSUMER, "g", "local");
         assertWaits("its members at the source");
+        sites.await(member.leave());
+        mirror.join(Kind.CONSUMER, "g", "t");
+        assertEquals(2, mirror.committed("g", "t", 0));
     }
 
     @Test

@@ -3,10 +3,12 @@ package io.millrace.sim.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.model.link.LinkRequest;
+import io.millrace.model.link.NamePatterns;
 import io.millrace.sim.client.SiteMember.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +77,29 @@ class RegionOffsetsTest {
         a.commit("g", "t", 0, 1);
         a.join(Kind.CONSUMER, "g", "b.t");
         assertOffsets(1, 1);
+    }
+
+    @Test
+    void aResetStaysWhileTheOtherRegionDoesNotFollow() {
+        b.commit("g", "a.t", 0, 7);
+        assertOffsets(7, 7);
+        b.run(new LinkRequest.Pause("a"));
+        a.commit("g", "t", 0, 1);
+        a.join(Kind.CONSUMER, "g", "t");
+        assertOffsets(1, 7);
+    }
+
+    @Test
+    void aGroupThatChangesItsRegionWaitsForTheMirror() {
+        b.run(new LinkRequest.Pause("a"));
+        a.commit("g", "t", 0, a.write("t", 0, "9") + 1);
+        assertEquals(
+                Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                sites.await(b.member(Kind.CONSUMER, "g", "a.t").join()));
+
+        b.run(new LinkRequest.Resume("a", NamePatterns.ALL, LinkRequest.Repair.NONE));
+        b.join(Kind.CONSUMER, "g", "a.t");
+        assertEquals(10, b.committed("g", "a.t", 0));
     }
 
     @Test
