@@ -154,6 +154,7 @@ class LostFilesTest {
         log.write();
         log.configure(LogFixture.config("durability", "page-cache"));
         log.advanceStartOffset(start);
+        log.checkpointHighWatermark(log.endOffset());
     }
 
     private static List<Object> observe(Log log) throws Exception {
