@@ -111,7 +111,7 @@ class LinkMutationTest {
                         "create a topic here while the link forwards",
                         "K11",
                         "link.sync.ForwardedCreation",
-                        "linkOf",
+                        "forwards",
                         new RemoveCall("matches"),
                         11),
                 new Mutation(
