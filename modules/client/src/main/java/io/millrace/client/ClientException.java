@@ -3,6 +3,7 @@ package io.millrace.client;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// The client could not do what it was asked, for a known reason. If a node does not respond, there is an
 /// [UnansweredException] instead.
@@ -22,8 +23,18 @@ public final class ClientException extends IOException {
         return new ClientException(Failure.Refused.of(code, message, subject));
     }
 
+    /// Throws the error of a response, if it has an error.
+    public static void check(short code, @Nullable String message, String subject) throws ClientException {
+        if (code != Errors.NONE.code()) throw refused(Errors.forCode(code), Optional.ofNullable(message), subject);
+    }
+
     public Failure failure() {
         return failure;
+    }
+
+    /// Whether the cluster has responded with this error.
+    public boolean is(Errors code) {
+        return failure instanceof Failure.Refused refused && refused.code() == code;
     }
 
     /// Whether the user lacks a right on a topic, a group or the cluster.

@@ -13,7 +13,7 @@ public interface KafkaSession extends RequestSender {
     @Override
     int nodeId();
 
-    /// Who the client is, such as `User:alice`.
+    @Override
     String user() throws InterruptedException;
 
     /// Where it is.

@@ -1,7 +1,6 @@
 package io.millrace.client;
 
 import java.time.Duration;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Sends the Kafka requests of one client to the nodes of a cluster. The command line has no more than this; the
@@ -11,11 +10,34 @@ public interface RequestSender {
     /// The node for requests that every node can answer.
     int nodeId();
 
-    /// Sends a request to a node, and waits for the response.
+    /// How long to wait for a response, unless the request has a limit of its own.
+    default Duration timeout() {
+        return Duration.ofSeconds(30);
+    }
+
+    /// The same, for the field of a request.
+    default int timeoutMs() {
+        return Math.toIntExact(timeout().toMillis());
+    }
+
+    /// Who the client is, such as `User:alice`; a placeholder if only the nodes know.
+    default String user() throws InterruptedException {
+        return "User:USER";
+    }
+
+    /// Sends a request to a node, and waits for the response. With acks=0 the response is empty.
     ///
-    /// @param response the type of the response; with acks=0 it is empty
     /// @throws UnansweredException when there is no response in time; the request may have been carried out
-    <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout)
+    <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout)
             throws UnansweredException, InterruptedException;
+
+    /// Sends a request that every node can answer.
+    default <R extends ApiMessage> R send(Call<R> call, Duration timeout)
+            throws UnansweredException, InterruptedException {
+        return send(nodeId(), call, timeout);
+    }
+
+    default <R extends ApiMessage> R send(Call<R> call) throws UnansweredException, InterruptedException {
+        return send(call, timeout());
+    }
 }

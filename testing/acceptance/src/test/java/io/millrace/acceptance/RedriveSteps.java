@@ -8,7 +8,7 @@ import io.millrace.cli.CliRun;
 import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.NodeConnections;
-import io.millrace.client.group.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.LogRecord;

@@ -3,9 +3,9 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.query.LogDir;
 import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.Call;
 import io.millrace.client.cluster.ClusterProblem;
 import io.millrace.client.cluster.NodeStatus;
-import io.millrace.client.topic.PartitionSizes;
 import io.millrace.config.ServerSettings;
 import io.millrace.wire.LogDirStatusField;
 import java.util.Collection;
@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
@@ -43,7 +44,8 @@ final class ClusterProblems {
                 .setLogDir(directory.path())
                 .setTotalBytes(directory.totalBytes())
                 .setUsableBytes(directory.usableBytes());
-        LogDirStatusField.write(directory.status(), disk, (short) PartitionSizes.DESCRIBE_LOG_DIRS);
+        LogDirStatusField.write(directory.status(), disk, (short)
+                Call.of(new DescribeLogDirsRequestData()).version());
         return disk;
     }
 

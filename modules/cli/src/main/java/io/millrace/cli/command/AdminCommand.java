@@ -1,9 +1,12 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.RequestSender;
 import io.millrace.json.Json;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -16,12 +19,20 @@ public abstract class AdminCommand extends CliCommand {
     @Option(names = "--json", description = "Print one JSON document instead of text.")
     public boolean json;
 
+    private @Nullable Admin openAdmin;
+
     @Override
     public final int run() throws Exception {
         validate();
         try (var admin = connectionOptions.admin(context())) {
+            openAdmin = admin;
             return execute(admin);
         }
+    }
+
+    /// Sends the requests of the module `client`, during [#execute].
+    public final RequestSender kafka() throws Exception {
+        return ClusterAdmin.kafka(Objects.requireNonNull(openAdmin));
     }
 
     /// Validates the options before a connection is made.

@@ -1,17 +1,35 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.RequestSender;
+import java.time.Duration;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
+import org.jspecify.annotations.Nullable;
 
 /// Kafka's Admin client, which also knows its settings, so that other connections can use the same TLS and login.
 public final class ClusterAdmin extends ForwardingAdmin {
 
     private final AdminClientConfig config;
+    private @Nullable NodeConnections connections;
 
     public ClusterAdmin(Map<String, Object> properties) {
         super(properties);
         config = new AdminClientConfig(properties);
+    }
+
+    /// The connections that belong to an Admin client of the command line, and close with it.
+    public static RequestSender kafka(Admin admin) throws Exception {
+        var own = (ClusterAdmin) admin;
+        if (own.connections == null) own.connections = NodeConnections.of(admin);
+        return own.connections;
+    }
+
+    @Override
+    public void close(Duration timeout) {
+        if (connections != null) connections.close();
+        super.close(timeout);
     }
 
     public AdminClientConfig config() {

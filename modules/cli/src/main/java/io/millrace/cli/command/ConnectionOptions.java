@@ -222,9 +222,13 @@ public final class ConnectionOptions {
         if (commandConfig == null) return Map.of();
         var properties = ClientSettingsFile.read(commandConfig);
         configuredBootstrap = properties.get("bootstrap.servers");
-        var login = USER_IN_LOGIN.matcher(properties.getOrDefault("sasl.jaas.config", ""));
+
         usesKerberos = properties.containsKey("sasl.kerberos.service.name");
-        if (login.find()) user = login.group(1);
+        user = userIn(properties.getOrDefault("sasl.jaas.config", "")).orElse(null);
         return properties;
+    }
+
+    static Optional<String> userIn(String jaasConfig) {
+        return USER_IN_LOGIN.matcher(jaasConfig).results().findFirst().map(login -> login.group(1));
     }
 }

@@ -1,12 +1,16 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.Call;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelState;
 import org.apache.kafka.common.network.NetworkSend;
@@ -16,6 +20,8 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.SendBuilder;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -23,11 +29,15 @@ import org.apache.kafka.common.utils.internals.LogContext;
 /// A connection to a node, for one request at a time. After an exception it has to be closed.
 final class NodeConnection implements AutoCloseable {
 
-    private static final int CONNECT_TIMEOUT_MS = 2_000;
+    private static final int CONNECT_TIMEOUT_MS = 5_000;
     private static final int POLL_MS = 100;
     private static final long NO_IDLE_TIMEOUT = -1;
     private static final String CONNECTION = "node";
 
+    /// The first version with the name of the software.
+    private static final short API_VERSIONS = 3;
+
+    private final Map<Short, Short> maxVersions = new HashMap<>();
     private final InetSocketAddress address;
     private final Metrics metrics = new Metrics();
     private final Selector selector;
@@ -42,6 +52,35 @@ final class NodeConnection implements AutoCloseable {
         this.address = address;
         this.selector = new Selector(
                 maxBytes, NO_IDLE_TIMEOUT, metrics, Time.SYSTEM, CONNECTION, Map.of(), false, channels, logContext);
+    }
+
+    /// Connects, and learns the node's versions. The request names the same software as the Admin client, so that the
+    /// node lists both as one client.
+    static NodeConnection open(AdminClientConfig config, InetSocketAddress address, int maxBytes, Duration timeout)
+            throws IOException {
+        var connection = new NodeConnection(config, address, maxBytes);
+        try {
+            var greeting = new ApiVersionsRequest.Builder().build(API_VERSIONS).data();
+            int timeoutMs = Math.clamp(timeout.toMillis(), 1, CONNECT_TIMEOUT_MS);
+            var response =
+                    (ApiVersionsResponse) connection.send(ApiKeys.API_VERSIONS, API_VERSIONS, greeting, timeoutMs);
+            for (var api : response.data().apiKeys()) connection.maxVersions.put(api.apiKey(), api.maxVersion());
+            return connection;
+        } catch (IOException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
+    }
+
+    /// @throws UnsupportedVersionException if the node has no version that can express the request
+    AbstractResponse send(Call<?> call, Duration timeout) throws IOException {
+        var max = maxVersions.get(call.api().id);
+        if (max == null) throw new UnsupportedVersionException("it does not support " + call.api().name);
+        return send(
+                call.api(),
+                (short) Math.min(max, call.version()),
+                call.request(),
+                Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
     }
 
     /// @throws SocketTimeoutException when there is no response in time

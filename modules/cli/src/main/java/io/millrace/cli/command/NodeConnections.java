@@ -1,107 +1,171 @@
 package io.millrace.cli.command;
 
+import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.Node;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
 
-/// Sends the requests of the module `client` to the nodes, with the TLS and the login of the Admin client. Keeps
-/// one connection to each node. Only one thread may use it.
+/// Sends the requests of the module `client` to the nodes, with the TLS and the login of the Admin client. Any thread
+/// may use it; requests that are sent at the same time get separate connections.
 public final class NodeConnections implements RequestSender, AutoCloseable {
 
-    private static final int MAX_RESPONSE_BYTES = 16 << 20;
+    /// Less than the first bytes of TLS or HTTP, read as a size.
+    private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
-    /// The first version with the name of the software.
-    private static final short API_VERSIONS = 3;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    private final Admin admin;
-    private final Map<Integer, NodeConnection> connections = new HashMap<>();
+    /// A request that gets only these errors has changed nothing, and may succeed later.
+    private static final Set<Errors> POSTPONED = Set.of(Errors.NOT_CONTROLLER, Errors.THROTTLING_QUOTA_EXCEEDED);
+
+    private final AdminClientConfig config;
+
+    /// Guarded by `this`, like [#nodes].
+    private final Map<Integer, NodeConnection> idle = new HashMap<>();
 
     /// A node that has not responded is the last.
-    private final SequencedMap<Integer, Node> nodes = new LinkedHashMap<>();
+    private final SequencedMap<Integer, InetSocketAddress> nodes = new LinkedHashMap<>();
 
-    private NodeConnections(Admin admin) {
-        this.admin = admin;
+    private NodeConnections(AdminClientConfig config) {
+        this.config = config;
     }
 
     /// Finds the nodes of the cluster.
     public static NodeConnections of(Admin admin) throws Exception {
-        var connections = new NodeConnections(admin);
-        for (var node : AdminCommand.await(admin.describeCluster().nodes())) connections.nodes.put(node.id(), node);
-        if (connections.nodes.isEmpty()) throw new IOException("the cluster has no nodes");
+        var connections = new NodeConnections(NodeRequest.config(admin));
+        var nodes = AdminCommand.await(admin.describeCluster().nodes());
+        if (nodes.isEmpty()) throw new IOException("the cluster has no nodes");
+        for (var node : nodes) connections.add(node.id(), node.host(), node.port());
         return connections;
     }
 
     @Override
-    public int nodeId() {
+    public synchronized int nodeId() {
         return nodes.firstEntry().getKey();
     }
 
-    /// What every node can answer goes to the next node if there is no response.
     @Override
-    public <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout)
-            throws UnansweredException {
-        int attempts = api == ApiKeys.METADATA || api == ApiKeys.FIND_COORDINATOR ? nodes.size() + 1 : 1;
-        int target = node;
-        while (true) {
-            try {
-                var answer = connection(target, timeout)
-                        .send(api, (short) version, request, Math.toIntExact(timeout.toMillis()))
-                        .data();
-                if (answer instanceof MetadataResponseData metadata)
-                    metadata.brokers().forEach(each -> add(each.nodeId(), each.host(), each.port()));
-                if (answer instanceof FindCoordinatorResponseData found)
-                    found.coordinators().forEach(each -> add(each.nodeId(), each.host(), each.port()));
-                return response.cast(answer);
-            } catch (IOException e) {
-                disconnect(target);
-                if (--attempts == 0) throw new UnansweredException("node %d: %s".formatted(target, e.getMessage()));
-                target = nodeId();
-            }
+    public Duration timeout() {
+        return Duration.ofMillis(config.getInt(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG));
+    }
+
+    @Override
+    public String user() {
+        var login = config.getPassword(SaslConfigs.SASL_JAAS_CONFIG);
+        return "User:"
+                + ConnectionOptions.userIn(login == null ? "" : login.value()).orElse("USER");
+    }
+
+    @Override
+    public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) throws UnansweredException {
+        try {
+            return call.responseType()
+                    .cast(exchange(node, connection(node, timeout), call, timeout)
+                            .data());
+        } catch (IOException e) {
+            throw onFailure(node, e);
         }
     }
 
-    /// Nodes may start, or move to another address, while the command runs.
-    private void add(int id, String host, int port) {
-        if (id >= 0) nodes.put(id, new Node(id, host, port));
+    /// Tries every node, and goes on until the timeout. A change that a node may have received is not sent again.
+    @Override
+    public <R extends ApiMessage> R send(Call<R> call, Duration timeout)
+            throws UnansweredException, InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        var tried = new HashSet<Integer>();
+        while (true) {
+            int node = nodeId();
+            tried.add(node);
+            boolean mayRepeat = true;
+            try {
+                var connection = connection(node, timeout);
+                mayRepeat = isQuery(call);
+                var response = exchange(node, connection, call, timeout);
+                var errors = response.errorCounts().keySet();
+                if (errors.isEmpty() || !POSTPONED.containsAll(errors) || System.nanoTime() - deadlineNs >= 0)
+                    return call.responseType().cast(response.data());
+            } catch (IOException e) {
+                var failure = onFailure(node, e);
+                if (!mayRepeat || (tried.contains(nodeId()) && System.nanoTime() - deadlineNs >= 0)) throw failure;
+            }
+            Thread.sleep(RETRY_DELAY);
+        }
     }
 
-    private NodeConnection connection(int id, Duration timeout) throws IOException {
-        var open = connections.get(id);
-        if (open != null) return open;
-        var node = nodes.get(id);
-        if (node == null) throw new IOException("its address is unknown");
-        var connection = new NodeConnection(
-                NodeRequest.config(admin), new InetSocketAddress(node.host(), node.port()), MAX_RESPONSE_BYTES);
-        connections.put(id, connection);
-        // names the same software as the Admin client, so that the node lists both as one client
-        var greeting = new ApiVersionsRequest.Builder().build(API_VERSIONS).data();
-        connection.send(ApiKeys.API_VERSIONS, API_VERSIONS, greeting, Math.toIntExact(timeout.toMillis()));
-        return connection;
+    private static boolean isQuery(Call<?> call) {
+        return call.api() == ApiKeys.METADATA
+                || call.api() == ApiKeys.FIND_COORDINATOR
+                || call.api().name().startsWith("DESCRIBE_");
     }
 
-    private void disconnect(int id) {
-        var connection = connections.remove(id);
-        if (connection != null) connection.close();
-        var node = nodes.get(id);
-        if (node != null) nodes.putLast(id, node);
+    private AbstractResponse exchange(int node, NodeConnection connection, Call<?> call, Duration timeout)
+            throws IOException {
+        AbstractResponse response;
+        try {
+            response = connection.send(call, timeout);
+        } catch (IOException | RuntimeException e) {
+            connection.close();
+            throw e;
+        }
+        synchronized (this) {
+            if (idle.putIfAbsent(node, connection) != null) connection.close();
+        }
+        // nodes may start, or move to another address, while the command runs
+        switch (response.data()) {
+            case MetadataResponseData found ->
+                found.brokers().forEach(each -> add(each.nodeId(), each.host(), each.port()));
+            case DescribeClusterResponseData found ->
+                found.brokers().forEach(each -> add(each.brokerId(), each.host(), each.port()));
+            case FindCoordinatorResponseData found ->
+                found.coordinators().forEach(each -> add(each.nodeId(), each.host(), each.port()));
+            default -> {}
+        }
+        return response;
+    }
+
+    private synchronized void add(int node, String host, int port) {
+        if (node >= 0 && port >= 0) nodes.put(node, InetSocketAddress.createUnresolved(host, port));
+    }
+
+    private NodeConnection connection(int node, Duration timeout) throws IOException {
+        InetSocketAddress address;
+        synchronized (this) {
+            var open = idle.remove(node);
+            if (open != null) return open;
+            address = nodes.get(node);
+        }
+        if (address == null) throw new IOException("its address is unknown");
+        return NodeConnection.open(
+                config, new InetSocketAddress(address.getHostString(), address.getPort()), MAX_RESPONSE_BYTES, timeout);
+    }
+
+    private synchronized UnansweredException onFailure(int node, IOException failure) {
+        if (failure.getCause() instanceof AuthenticationException refusal) throw refusal;
+        var address = nodes.get(node);
+        if (address != null) nodes.putLast(node, address);
+        return new UnansweredException("node %d: %s".formatted(node, failure.getMessage()));
     }
 
     @Override
-    public void close() {
-        connections.values().forEach(NodeConnection::close);
+    public synchronized void close() {
+        idle.values().forEach(NodeConnection::close);
     }
 }

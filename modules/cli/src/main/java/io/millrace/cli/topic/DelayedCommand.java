@@ -2,7 +2,6 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.DelayedRecordsQuery;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.ClientException;
 import io.millrace.client.topic.DelayedRecordQueries;
@@ -21,7 +20,7 @@ abstract class DelayedCommand extends AdminCommand {
     public final int execute(Admin admin) throws Exception {
         var topicId = TopicQueries.describe(admin, name).topicId();
         try {
-            execute(DelayedRecordsQuery.of(admin), topicId);
+            execute(DelayedRecordQueries.of(kafka()), topicId);
         } catch (ClientException e) {
             if (e.isMissingRight()) throw new TopicAuthorizationException(Set.of(name));
             throw e;

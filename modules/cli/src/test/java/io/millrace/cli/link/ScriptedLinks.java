@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.cli.CliRun;
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.CommandException;
+import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.metadata.link.LinkCodec;
@@ -21,7 +22,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import picocli.CommandLine;
 
@@ -60,10 +60,9 @@ final class ScriptedLinks implements RequestSender {
     }
 
     @Override
-    public <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout) {
-        requests.add(LinkCodec.decodeRequest(LinkField.find(request).orElseThrow()));
-        return response.cast(
-                LinkField.add(LinkCodec.encode(answers.remove()), new ListPartitionReassignmentsResponseData()));
+    public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) {
+        requests.add(LinkCodec.decodeRequest(LinkField.find(call.request()).orElseThrow()));
+        return call.responseType()
+                .cast(LinkField.add(LinkCodec.encode(answers.remove()), new ListPartitionReassignmentsResponseData()));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.client.activity;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
@@ -17,10 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Asks all nodes that are up, one after the other. An instance serves one command or request: it does not wait
@@ -30,8 +28,6 @@ public final class NodeSurvey {
     /// For one request to one node.
     public static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static final int METADATA = 12;
-
     private final RequestSender kafka;
     private final List<Integer> nodes;
     private final Set<Integer> silentNodes = new TreeSet<>();
@@ -39,13 +35,7 @@ public final class NodeSurvey {
 
     public NodeSurvey(RequestSender kafka) throws IOException, InterruptedException {
         this.kafka = kafka;
-        var metadata = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.METADATA,
-                METADATA,
-                new MetadataRequestData().setTopics(List.of()),
-                MetadataResponseData.class,
-                TIMEOUT);
+        var metadata = kafka.send(Call.of(new MetadataRequestData().setTopics(List.of())), TIMEOUT);
         nodes = metadata.brokers().stream()
                 .map(broker -> broker.nodeId())
                 .sorted()
@@ -57,15 +47,7 @@ public final class NodeSurvey {
         var request = field.add(ClientCodec.encode(query), new DescribeClusterRequestData());
         var answers = new ArrayList<ByteBuffer>();
         for (int node : nodes) {
-            var response = ask(
-                            node,
-                            _ -> kafka.send(
-                                    node,
-                                    ApiKeys.DESCRIBE_CLUSTER,
-                                    0,
-                                    request,
-                                    DescribeClusterResponseData.class,
-                                    TIMEOUT))
+            var response = ask(node, _ -> kafka.send(node, Call.of(request).withVersion(0), TIMEOUT))
                     .orElse(null);
             if (response == null) continue;
             var code = Errors.forCode(response.errorCode());

@@ -1,5 +1,6 @@
 package io.millrace.client.cluster;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.topic.TopicMetadata;
@@ -13,15 +14,12 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The nodes, topics and controller of the cluster, as far as the client may see them.
 ///
 /// @param quorum empty if the client may not see it
 public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> topics, Optional<Quorum> quorum) {
-
-    private static final int DESCRIBE_QUORUM = 1;
 
     /// The metadata quorum.
     ///
@@ -68,12 +66,6 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
         var metadata = new DescribeQuorumRequestData.TopicData()
                 .setTopicName(TopicNameRules.CLUSTER_METADATA)
                 .setPartitions(List.of(partition));
-        return kafka.send(
-                kafka.nodeId(),
-                ApiKeys.DESCRIBE_QUORUM,
-                DESCRIBE_QUORUM,
-                new DescribeQuorumRequestData().setTopics(List.of(metadata)),
-                DescribeQuorumResponseData.class,
-                timeout);
+        return kafka.send(Call.of(new DescribeQuorumRequestData().setTopics(List.of(metadata))), timeout);
     }
 }

@@ -1,8 +1,9 @@
 package io.millrace.client.cluster;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
-import io.millrace.client.topic.PartitionSizes;
+import io.millrace.client.config.Setting;
 import io.millrace.config.ServerSettings;
 import io.millrace.model.LogDirStatus;
 import io.millrace.wire.BuildInfo;
@@ -15,13 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /// A node of the cluster, as `millrace node list` shows it.
@@ -36,20 +35,13 @@ public record NodeStatus(
         Map<String, String> settings,
         @Nullable BuildInfo build) {
 
-    private static final int DESCRIBE_CLUSTER = 2;
-
     /// What a node says of itself.
     private record Response(DescribeLogDirsResponseData logDirs, Map<String, String> settings) {}
 
     /// All nodes by id.
     public static List<NodeStatus> all(KafkaSession kafka) throws IOException, InterruptedException {
         var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.DESCRIBE_CLUSTER,
-                DESCRIBE_CLUSTER,
-                new DescribeClusterRequestData().setIncludeFencedBrokers(true),
-                DescribeClusterResponseData.class,
-                NodeRequests.TIMEOUT);
+                Call.of(new DescribeClusterRequestData().setIncludeFencedBrokers(true)), NodeRequests.TIMEOUT);
         var nodes = response.brokers().stream()
                 .sorted(Comparator.comparingInt(DescribeClusterBroker::brokerId))
                 .toList();
@@ -88,10 +80,7 @@ public record NodeStatus(
             throws IOException, InterruptedException {
         return kafka.send(
                 node,
-                ApiKeys.DESCRIBE_LOG_DIRS,
-                PartitionSizes.DESCRIBE_LOG_DIRS,
-                new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()),
-                DescribeLogDirsResponseData.class,
+                Call.of(new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection())),
                 NodeRequests.TIMEOUT);
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.client.cluster;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.topic.ReplicaSizes;
@@ -12,8 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,20 +26,13 @@ public record ReplicaMove(
         List<Integer> removing,
         @Nullable Integer copiedPercent) {
 
-    private static final int LIST_PARTITION_REASSIGNMENTS = 0;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// The reassignments of all topics.
     ///
     /// @throws ClientException if the client may not describe the cluster
     public static List<ReplicaMove> all(KafkaSession kafka) throws IOException, InterruptedException {
-        var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                LIST_PARTITION_REASSIGNMENTS,
-                new ListPartitionReassignmentsRequestData().setTopics(null),
-                ListPartitionReassignmentsResponseData.class,
-                TIMEOUT);
+        var response = kafka.send(Call.of(new ListPartitionReassignmentsRequestData().setTopics(null)), TIMEOUT);
         var code = Errors.forCode(response.errorCode());
         if (code != Errors.NONE)
             throw ClientException.refused(code, Optional.ofNullable(response.errorMessage()), "the moves");

@@ -1,5 +1,6 @@
 package io.millrace.client.cluster;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
@@ -15,7 +16,6 @@ import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The latest transactions of the transactional ids that a client may describe.
@@ -36,8 +36,6 @@ public record TransactionList(List<Transaction> transactions, int omitted, List<
     /// Further ids of a node are omitted, first those without an open transaction.
     private static final int MAX_PER_NODE = 1_000;
 
-    private static final int LIST_TRANSACTIONS = 0;
-    private static final int DESCRIBE_TRANSACTIONS = 0;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// A transaction, as the node `coordinator` describes it.
@@ -63,13 +61,7 @@ public record TransactionList(List<Transaction> transactions, int omitted, List<
 
     /// Asks one node.
     public static TransactionList ofNode(RequestSender kafka, int node) throws IOException, InterruptedException {
-        var listed = kafka.send(
-                node,
-                ApiKeys.LIST_TRANSACTIONS,
-                LIST_TRANSACTIONS,
-                new ListTransactionsRequestData(),
-                ListTransactionsResponseData.class,
-                TIMEOUT);
+        var listed = kafka.send(node, Call.of(new ListTransactionsRequestData()), TIMEOUT);
         var code = Errors.forCode(listed.errorCode());
         if (code != Errors.NONE) throw ClientException.refused(code, Optional.empty(), "the transactions");
         var ids = listed.transactionStates().stream()
@@ -78,13 +70,8 @@ public record TransactionList(List<Transaction> transactions, int omitted, List<
                 .limit(MAX_PER_NODE)
                 .map(ListTransactionsResponseData.TransactionState::transactionalId)
                 .toList();
-        var described = kafka.send(
-                node,
-                ApiKeys.DESCRIBE_TRANSACTIONS,
-                DESCRIBE_TRANSACTIONS,
-                new DescribeTransactionsRequestData().setTransactionalIds(ids),
-                DescribeTransactionsResponseData.class,
-                TIMEOUT);
+        var described =
+                kafka.send(node, Call.of(new DescribeTransactionsRequestData().setTransactionalIds(ids)), TIMEOUT);
         // an id with an error has expired meanwhile, or has another coordinator
         var transactions = described.transactionStates().stream()
                 .filter(each -> each.errorCode() == Errors.NONE.code())

@@ -1,8 +1,8 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.client.produce.TransactionalProducer.Target;
 import io.millrace.client.topic.TopicMetadata;

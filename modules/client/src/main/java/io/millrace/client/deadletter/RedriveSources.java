@@ -1,9 +1,10 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.wire.RedriveCheckField;
 import java.io.IOException;
@@ -12,10 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Asks the cluster about the topics and groups that the headers of dead letters name, once for each. Not
@@ -25,7 +24,6 @@ final class RedriveSources {
     /// Headers can have any number of names. After so many, the cluster is asked again.
     private static final int MAX_REMEMBERED = 10_000;
 
-    private static final int SHARE_GROUP_DESCRIBE = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final RequestSender kafka;
@@ -53,13 +51,7 @@ final class RedriveSources {
 
     private Optional<RedriveSource> ask(String name) throws IOException, InterruptedException {
         var request = RedriveCheckField.newRequest(deadLetterTopic, name);
-        var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.METADATA,
-                RedriveCheckField.VERSION,
-                request,
-                MetadataResponseData.class,
-                TIMEOUT);
+        var response = kafka.send(Call.of(request).withVersion(RedriveCheckField.VERSION), TIMEOUT);
         var topic = response.topics().iterator().next();
         if (topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()) return Optional.empty();
         return Optional.of(new RedriveSource(
@@ -98,10 +90,7 @@ final class RedriveSources {
         try {
             var code = codeOf(coordinator.send(
                     kafka,
-                    ApiKeys.SHARE_GROUP_DESCRIBE,
-                    SHARE_GROUP_DESCRIBE,
-                    new ShareGroupDescribeRequestData().setGroupIds(List.of(group)),
-                    ShareGroupDescribeResponseData.class,
+                    Call.of(new ShareGroupDescribeRequestData().setGroupIds(List.of(group))),
                     RedriveSources::codeOf));
             isDeleted = code == Errors.GROUP_ID_NOT_FOUND;
             if (code != Errors.NONE && !isDeleted) throw coordinator.refusal(code, Optional.empty());

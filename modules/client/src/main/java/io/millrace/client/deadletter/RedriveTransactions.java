@@ -1,10 +1,10 @@
 package io.millrace.client.deadletter;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.CoordinatorRequests;
-import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.client.produce.TransactionalProducer.Target;
 import io.millrace.model.record.BatchCompressor;

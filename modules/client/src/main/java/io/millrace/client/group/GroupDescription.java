@@ -1,5 +1,7 @@
 package io.millrace.client.group;
 
+import io.millrace.client.Call;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,10 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
-import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
-import org.apache.kafka.common.message.DescribeGroupsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.SchemaException;
 
@@ -25,8 +24,6 @@ import org.apache.kafka.common.protocol.types.SchemaException;
 /// @param subscribedTopics what its members or its topology ask for by name, whether it exists or not
 public record GroupDescription(String state, String type, List<Member> members, Set<String> subscribedTopics) {
 
-    private static final int CONSUMER_GROUP_DESCRIBE = 0;
-    private static final int DESCRIBE_GROUPS = 6;
     private static final String CONSUMER = "consumer";
 
     /// A member of a group.
@@ -56,10 +53,7 @@ public record GroupDescription(String state, String type, List<Member> members, 
         if (members.isPresent()) return members.get();
         var response = coordinator.send(
                 kafka,
-                ApiKeys.DESCRIBE_GROUPS,
-                DESCRIBE_GROUPS,
-                new DescribeGroupsRequestData().setGroups(List.of(group)),
-                DescribeGroupsResponseData.class,
+                Call.of(new DescribeGroupsRequestData().setGroups(List.of(group))),
                 each -> Errors.forCode(each.groups().getFirst().errorCode()));
         var described = response.groups().getFirst();
         if (described.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
@@ -109,10 +103,7 @@ public record GroupDescription(String state, String type, List<Member> members, 
             throws IOException, InterruptedException {
         var response = coordinator.send(
                 kafka,
-                ApiKeys.CONSUMER_GROUP_DESCRIBE,
-                CONSUMER_GROUP_DESCRIBE,
-                new ConsumerGroupDescribeRequestData().setGroupIds(List.of(coordinator.group())),
-                ConsumerGroupDescribeResponseData.class,
+                Call.of(new ConsumerGroupDescribeRequestData().setGroupIds(List.of(coordinator.group()))),
                 each -> Errors.forCode(each.groups().getFirst().errorCode()));
         var described = response.groups().getFirst();
         var code = Errors.forCode(described.errorCode());

@@ -1,9 +1,11 @@
 package io.millrace.client.group;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
-import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.read.MessageSource;
 import io.millrace.client.read.NewRecords;
 import io.millrace.client.read.StoredMessage;
@@ -20,7 +22,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +37,6 @@ public final class GroupMember {
 
     /// A member leaves when its client has not polled for so long.
     public static final Duration SESSION = Duration.ofSeconds(60);
-
-    private static final int HEARTBEAT = 1;
 
     private static final int MAX_ATTEMPTS = 5;
 
@@ -198,13 +197,7 @@ public final class GroupMember {
     private static ConsumerGroupHeartbeatResponseData send(
             CoordinatorRequests coordinator, KafkaSession kafka, ConsumerGroupHeartbeatRequestData request)
             throws IOException, InterruptedException {
-        return coordinator.send(
-                kafka,
-                ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                HEARTBEAT,
-                request,
-                ConsumerGroupHeartbeatResponseData.class,
-                response -> Errors.forCode(response.errorCode()));
+        return coordinator.send(kafka, Call.of(request), response -> Errors.forCode(response.errorCode()));
     }
 
     private void commitUnconfirmed() throws IOException, InterruptedException {

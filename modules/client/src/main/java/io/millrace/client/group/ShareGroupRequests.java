@@ -1,9 +1,11 @@
 package io.millrace.client.group;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
 import java.io.IOException;
@@ -19,29 +21,16 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopicCollection;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
-import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Requests for one share group to its coordinator. Share groups have no committed offsets, but an offset in each
 /// partition before which all messages are finished.
 public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordinator) {
-
-    private static final int DESCRIBE = 1;
-
-    /// The first version with the lag.
-    private static final int DESCRIBE_OFFSETS = 1;
-
-    private static final int ALTER_OFFSETS = 0;
-    private static final int DELETE_OFFSETS = 0;
 
     /// How far the group is in a partition.
     ///
@@ -53,10 +42,7 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
         if (isBeforeShareGroups()) return Optional.empty();
         var response = coordinator.send(
                 kafka,
-                ApiKeys.SHARE_GROUP_DESCRIBE,
-                DESCRIBE,
-                new ShareGroupDescribeRequestData().setGroupIds(List.of(coordinator.group())),
-                ShareGroupDescribeResponseData.class,
+                Call.of(new ShareGroupDescribeRequestData().setGroupIds(List.of(coordinator.group()))),
                 each -> Errors.forCode(each.groups().getFirst().errorCode()));
         var described = response.groups().getFirst();
         var code = Errors.forCode(described.errorCode());
@@ -84,10 +70,7 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
                 .setTopics(null);
         var response = coordinator.send(
                 kafka,
-                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-                DESCRIBE_OFFSETS,
-                new DescribeShareGroupOffsetsRequestData().setGroups(List.of(wanted)),
-                DescribeShareGroupOffsetsResponseData.class,
+                Call.of(new DescribeShareGroupOffsetsRequestData().setGroups(List.of(wanted))),
                 each -> Errors.forCode(each.groups().getFirst().errorCode()));
         var group = response.groups().getFirst();
         if (group.errorCode() != Errors.NONE.code())
@@ -129,12 +112,9 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
         topics.add(requested);
         var response = coordinator.send(
                 kafka,
-                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-                ALTER_OFFSETS,
-                new AlterShareGroupOffsetsRequestData()
+                Call.of(new AlterShareGroupOffsetsRequestData()
                         .setGroupId(coordinator.group())
-                        .setTopics(topics),
-                AlterShareGroupOffsetsResponseData.class,
+                        .setTopics(topics)),
                 each -> Errors.forCode(each.errorCode()));
         var results = new TreeMap<Integer, Errors>();
         for (int partition : offsets.keySet()) results.put(partition, Errors.forCode(response.errorCode()));
@@ -148,14 +128,11 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
     public void deleteOffsets(Collection<String> topics) throws IOException, InterruptedException {
         var response = coordinator.send(
                 kafka,
-                ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-                DELETE_OFFSETS,
-                new DeleteShareGroupOffsetsRequestData()
+                Call.of(new DeleteShareGroupOffsetsRequestData()
                         .setGroupId(coordinator.group())
                         .setTopics(topics.stream()
                                 .map(topic -> new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic))
-                                .toList()),
-                DeleteShareGroupOffsetsResponseData.class,
+                                .toList())),
                 each -> Errors.forCode(each.errorCode()));
         if (response.errorCode() != Errors.NONE.code())
             throw coordinator.refusal(

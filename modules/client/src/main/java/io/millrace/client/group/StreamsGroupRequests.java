@@ -1,5 +1,7 @@
 package io.millrace.client.group;
 
+import io.millrace.client.Call;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
@@ -13,19 +15,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
-import org.apache.kafka.common.message.LeaveGroupResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
-import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.TaskIds;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Requests about a streams group (KIP-1071).
 public final class StreamsGroupRequests {
-
-    private static final int DESCRIBE = 0;
-    private static final int LEAVE_GROUP = 5;
 
     private StreamsGroupRequests() {}
 
@@ -37,10 +33,7 @@ public final class StreamsGroupRequests {
         var group = coordinator
                 .send(
                         kafka,
-                        ApiKeys.STREAMS_GROUP_DESCRIBE,
-                        DESCRIBE,
-                        request,
-                        StreamsGroupDescribeResponseData.class,
+                        Call.of(request),
                         each -> Errors.forCode(each.groups().getFirst().errorCode()))
                 .groups()
                 .getFirst();
@@ -72,13 +65,7 @@ public final class StreamsGroupRequests {
         var coordinator = new CoordinatorRequests(group);
         var request = new LeaveGroupRequestData().setGroupId(group);
         for (var id : memberIds) request.members().add(new MemberIdentity().setMemberId(id));
-        var response = coordinator.send(
-                kafka,
-                ApiKeys.LEAVE_GROUP,
-                LEAVE_GROUP,
-                request,
-                LeaveGroupResponseData.class,
-                each -> Errors.forCode(each.errorCode()));
+        var response = coordinator.send(kafka, Call.of(request), each -> Errors.forCode(each.errorCode()));
         var code = Errors.forCode(response.errorCode());
         if (code != Errors.NONE) throw coordinator.refusal(code, Optional.empty());
     }

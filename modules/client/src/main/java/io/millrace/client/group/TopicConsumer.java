@@ -1,5 +1,6 @@
 package io.millrace.client.group;
 
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.group.ShareGroupRequests.Progress;
 import java.io.IOException;

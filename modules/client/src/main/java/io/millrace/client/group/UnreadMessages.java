@@ -1,8 +1,8 @@
 package io.millrace.client.group;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.KafkaSession;
-import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.offset.OffsetBounds;
 import io.millrace.client.read.TopicReader;
 import io.millrace.client.topic.OffsetLookup;

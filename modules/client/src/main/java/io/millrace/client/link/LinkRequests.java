@@ -1,5 +1,6 @@
 package io.millrace.client.link;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
@@ -14,8 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Sends an operator's requests about links to any node. Methods throw a [ClientException] if the cluster refuses.
@@ -80,13 +79,7 @@ public final class LinkRequests {
         int node = kafka.nodeId();
         var message = LinkField.add(
                 LinkCodec.encode(request), new ListPartitionReassignmentsRequestData().setTopics(List.of()));
-        var response = kafka.send(
-                node,
-                ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                0,
-                message,
-                ListPartitionReassignmentsResponseData.class,
-                TIMEOUT);
+        var response = kafka.send(node, Call.of(message), TIMEOUT);
         if (response.errorCode() != Errors.NONE.code())
             throw ClientException.refused(
                     Errors.forCode(response.errorCode()), Optional.ofNullable(response.errorMessage()), "links");

@@ -1,5 +1,6 @@
 package io.millrace.client.produce;
 
+import io.millrace.client.Call;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
@@ -24,9 +25,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// With acks=all, the batches are those of idempotent producers. If the leader of a partition changes, they are sent to
 /// the next one, which recognizes what it has.
 public final class TopicProducer {
-
-    /// With the names of topics.
-    private static final int PRODUCE = 12;
 
     public static final short ACKS_ALL = -1;
 
@@ -220,7 +216,7 @@ public final class TopicProducer {
         RelayedField.write(request);
         // a client that exceeds its quota has to wait longer
         var timeout = Duration.ofMillis(TIMEOUT_MS * 2L);
-        var response = kafka.send(leader, ApiKeys.PRODUCE, PRODUCE, request, ProduceResponseData.class, timeout);
+        var response = kafka.send(leader, Call.of(request), timeout);
         var results = new HashMap<Integer, PartitionProduceResponse>();
         if (acks != 0)
             for (var each : response.responses())

@@ -1,11 +1,12 @@
 package io.millrace.client.produce;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
-import io.millrace.client.group.CoordinatorRequests;
-import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.RecordBatch;
@@ -21,24 +22,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
-import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
-import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -58,12 +54,8 @@ public final class TransactionalProducer {
         }
     }
 
-    private static final int INIT_PRODUCER_ID = 4;
-
     /// The last versions before coordinators add partitions by themselves (KIP-890).
     private static final int PRODUCE = 9;
-
-    private static final int TXN_REQUESTS = 3;
 
     /// Readers wait for an open transaction. If the producer has died, they wait for this long.
     private static final int TRANSACTION_TIMEOUT_MS = 15_000;
@@ -103,14 +95,11 @@ public final class TransactionalProducer {
         var producer = new TransactionalProducer(kafka, id);
         var response = producer.coordinator.send(
                 kafka,
-                ApiKeys.INIT_PRODUCER_ID,
-                INIT_PRODUCER_ID,
-                new InitProducerIdRequestData()
+                Call.of(new InitProducerIdRequestData()
                         .setTransactionalId(id)
                         .setTransactionTimeoutMs(TRANSACTION_TIMEOUT_MS)
                         .setProducerId(-1)
-                        .setProducerEpoch((short) -1),
-                InitProducerIdResponseData.class,
+                        .setProducerEpoch((short) -1)),
                 each -> Errors.forCode(each.errorCode()));
         producer.check(Errors.forCode(response.errorCode()));
         producer.producerId = response.producerId();
@@ -122,14 +111,11 @@ public final class TransactionalProducer {
     public void begin(CoordinatorRequests offsetsGroup) throws IOException, InterruptedException {
         var response = coordinator.send(
                 kafka,
-                ApiKeys.ADD_OFFSETS_TO_TXN,
-                TXN_REQUESTS,
-                new AddOffsetsToTxnRequestData()
+                Call.of(new AddOffsetsToTxnRequestData()
                         .setTransactionalId(id)
                         .setProducerId(producerId)
                         .setProducerEpoch(epoch)
-                        .setGroupId(offsetsGroup.group()),
-                AddOffsetsToTxnResponseData.class,
+                        .setGroupId(offsetsGroup.group())),
                 each -> Errors.forCode(each.errorCode()));
         var code = Errors.forCode(response.errorCode());
         if (code == Errors.GROUP_AUTHORIZATION_FAILED) throw offsetsGroup.refusal(code, Optional.empty());
@@ -193,10 +179,7 @@ public final class TransactionalProducer {
         try {
             var response = kafka.send(
                     Objects.requireNonNull(leaders.get(target)),
-                    ApiKeys.PRODUCE,
-                    PRODUCE,
-                    request,
-                    ProduceResponseData.class,
+                    Call.of(request).withVersion(PRODUCE),
                     TIMEOUT);
             var result =
                     response.responses().iterator().next().partitionResponses().getFirst();
@@ -223,13 +206,7 @@ public final class TransactionalProducer {
                 .setV3AndBelowProducerEpoch(epoch);
         request.v3AndBelowTopics()
                 .add(new AddPartitionsToTxnTopic().setName(target.topic()).setPartitions(List.of(target.partition())));
-        var code = codeOf(coordinator.send(
-                kafka,
-                ApiKeys.ADD_PARTITIONS_TO_TXN,
-                TXN_REQUESTS,
-                request,
-                AddPartitionsToTxnResponseData.class,
-                TransactionalProducer::codeOf));
+        var code = codeOf(coordinator.send(kafka, Call.of(request), TransactionalProducer::codeOf));
         if (code == Errors.NONE) added.add(target);
         return code;
     }
@@ -284,15 +261,12 @@ public final class TransactionalProducer {
 
         var response = groupCoordinator.send(
                 kafka,
-                ApiKeys.TXN_OFFSET_COMMIT,
-                TXN_REQUESTS,
-                new TxnOffsetCommitRequestData()
+                Call.of(new TxnOffsetCommitRequestData()
                         .setTransactionalId(id)
                         .setGroupId(groupCoordinator.group())
                         .setProducerId(producerId)
                         .setProducerEpoch(epoch)
-                        .setTopics(List.of(committed)),
-                TxnOffsetCommitResponseData.class,
+                        .setTopics(List.of(committed))),
                 TransactionalProducer::codeOf);
         var code = codeOf(response);
         if (isFenced(code)) throw new ClientException(new Failure.Fenced());
@@ -311,14 +285,11 @@ public final class TransactionalProducer {
         if (group == null) return;
         var response = coordinator.send(
                 kafka,
-                ApiKeys.END_TXN,
-                TXN_REQUESTS,
-                new EndTxnRequestData()
+                Call.of(new EndTxnRequestData()
                         .setTransactionalId(id)
                         .setProducerId(producerId)
                         .setProducerEpoch(epoch)
-                        .setCommitted(isCommitted),
-                EndTxnResponseData.class,
+                        .setCommitted(isCommitted)),
                 each -> Errors.forCode(each.errorCode()));
         check(Errors.forCode(response.errorCode()));
         group = null;

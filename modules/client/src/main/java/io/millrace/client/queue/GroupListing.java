@@ -1,5 +1,6 @@
 package io.millrace.client.queue;
 
+import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import java.io.IOException;
@@ -10,10 +11,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The groups of all nodes that the client may see.
@@ -23,27 +21,17 @@ import org.apache.kafka.common.protocol.Errors;
 public record GroupListing(SortedMap<String, String> types, List<Integer> silentNodes) {
 
     private static final String SHARE = "share";
-    private static final int METADATA = 12;
-    private static final int LIST_GROUPS = 5;
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// Asks every node that is up.
     public static GroupListing read(RequestSender kafka) throws IOException, InterruptedException {
         var noTopics = new MetadataRequestData().setTopics(List.of());
-        var nodes = kafka.send(
-                        kafka.nodeId(), ApiKeys.METADATA, METADATA, noTopics, MetadataResponseData.class, TIMEOUT)
-                .brokers();
+        var nodes = kafka.send(Call.of(noTopics), TIMEOUT).brokers();
         var types = new TreeMap<String, String>();
         var silent = new ArrayList<Integer>();
         for (var node : nodes) {
             try {
-                var response = kafka.send(
-                        node.nodeId(),
-                        ApiKeys.LIST_GROUPS,
-                        LIST_GROUPS,
-                        new ListGroupsRequestData(),
-                        ListGroupsResponseData.class,
-                        TIMEOUT);
+                var response = kafka.send(Call.of(new ListGroupsRequestData()), TIMEOUT);
                 if (response.errorCode() != Errors.NONE.code()) silent.add(node.nodeId());
                 for (var group : response.groups())
                     types.put(group.groupId(), group.groupType().toLowerCase(Locale.ROOT));

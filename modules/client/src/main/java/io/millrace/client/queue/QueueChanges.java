@@ -1,10 +1,10 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.CoordinatorRequests;
-import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.topic.DelayedRecordQueries;
 import io.millrace.client.topic.OffsetLookup;
@@ -65,7 +65,7 @@ public final class QueueChanges {
         if (!shared.isEmpty() && !parts.workers().isEmpty())
             throw parts.hasWorkers("purged of records that other groups may need");
         // delayed records first: one that becomes due meanwhile is deleted with the others
-        long delayed = hasOwnTopic ? DelayedRecordQueries.through(kafka).purge(name, Uuid.ZERO_UUID) : 0;
+        long delayed = hasOwnTopic ? DelayedRecordQueries.of(kafka).purge(name, Uuid.ZERO_UUID) : 0;
         var records = QueueCounts.unfinished(new QueueQueries(kafka).partitions(parts));
         for (var topic : shared) skip(kafka, name, QueueTopic.find(kafka, topic));
         if (hasOwnTopic) new QueueRequests(kafka).deleteRecords(QueueTopic.find(kafka, name));

@@ -1,10 +1,10 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.CoordinatorRequests;
-import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;

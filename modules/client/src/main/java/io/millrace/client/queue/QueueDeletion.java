@@ -1,9 +1,9 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;

@@ -3,7 +3,7 @@ package io.millrace.client.queue;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.cluster.Setting;
+import io.millrace.client.config.Setting;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.GroupSettingRanges;
 import io.millrace.config.GroupSettings;

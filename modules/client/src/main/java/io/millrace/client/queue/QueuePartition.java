@@ -1,5 +1,6 @@
 package io.millrace.client.queue;
 
+import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.model.DeliveryCounts;
@@ -11,8 +12,6 @@ import java.util.Set;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /// How far a queue is in a partition.
@@ -48,13 +47,7 @@ public record QueuePartition(
                             .setTopics(List.of(wanted))));
             DeliveryCountsField.request(request);
             try {
-                var response = kafka.send(
-                        leader.getKey(),
-                        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-                        DESCRIBE_OFFSETS,
-                        request,
-                        DescribeShareGroupOffsetsResponseData.class,
-                        TIMEOUT);
+                var response = kafka.send(leader.getKey(), Call.of(request).withVersion(DESCRIBE_OFFSETS), TIMEOUT);
                 for (var answered : response.groups().getFirst().topics())
                     for (var partition : answered.partitions())
                         DeliveryCountsField.read(partition)

@@ -1,9 +1,9 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.config.ConfigValues;

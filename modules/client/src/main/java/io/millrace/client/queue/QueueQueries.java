@@ -1,12 +1,12 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.client.deadletter.RedriveProgress;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.topic.DelayedRecordQueries;
 import io.millrace.client.topic.OffsetLookup;
 import java.io.IOException;
@@ -111,7 +111,7 @@ public final class QueueQueries {
         long sum = 0;
         try {
             for (var topic : topics) {
-                long records = DelayedRecordQueries.through(kafka)
+                long records = DelayedRecordQueries.of(kafka)
                         .count(topic.source(), Uuid.ZERO_UUID)
                         .records();
                 if (records > 0 && !topic.source().equals(topic.name())) return null;

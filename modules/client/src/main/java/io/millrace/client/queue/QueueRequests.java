@@ -1,5 +1,6 @@
 package io.millrace.client.queue;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import java.io.IOException;
@@ -12,17 +13,12 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
-import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
-import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DeleteRecordsRequest;
@@ -36,11 +32,6 @@ record QueueRequests(RequestSender kafka) {
     /// Kafka's number for the cluster's default number of partitions or replicas.
     static final int DEFAULT = -1;
 
-    private static final int CREATE_TOPICS = 7;
-    private static final int DELETE_TOPICS = 6;
-    private static final int DELETE_RECORDS = 2;
-
-    private static final int DESCRIBE_ACLS = 3;
     private static final int TIMEOUT_MS = 30_000;
     private static final Duration TIMEOUT = Duration.ofMillis(TIMEOUT_MS);
 
@@ -55,10 +46,7 @@ record QueueRequests(RequestSender kafka) {
     void createTopic(CreatableTopic topic, boolean validateOnly) throws IOException, InterruptedException {
         var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setValidateOnly(validateOnly);
         request.topics().add(topic.duplicate());
-        var result = send(ApiKeys.CREATE_TOPICS, CREATE_TOPICS, request, CreateTopicsResponseData.class)
-                .topics()
-                .iterator()
-                .next();
+        var result = send(Call.of(request)).topics().iterator().next();
         check(result.errorCode(), result.errorMessage(), "topic " + topic.name());
     }
 
@@ -66,10 +54,7 @@ record QueueRequests(RequestSender kafka) {
         var request = new DeleteTopicsRequestData()
                 .setTimeoutMs(TIMEOUT_MS)
                 .setTopics(List.of(new DeleteTopicState().setName(topic)));
-        var result = send(ApiKeys.DELETE_TOPICS, DELETE_TOPICS, request, DeleteTopicsResponseData.class)
-                .responses()
-                .iterator()
-                .next();
+        var result = send(Call.of(request)).responses().iterator().next();
         check(result.errorCode(), result.errorMessage(), "topic " + topic);
     }
 
@@ -85,13 +70,7 @@ record QueueRequests(RequestSender kafka) {
                                 .setOffset(DeleteRecordsRequest.HIGH_WATERMARK));
             var request =
                     new DeleteRecordsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(List.of(wanted));
-            var response = kafka.send(
-                    leader.getKey(),
-                    ApiKeys.DELETE_RECORDS,
-                    DELETE_RECORDS,
-                    request,
-                    DeleteRecordsResponseData.class,
-                    TIMEOUT);
+            var response = kafka.send(leader.getKey(), Call.of(request), TIMEOUT);
             for (var result : response.topics())
                 for (var partition : result.partitions()) check(partition.errorCode(), null, "topic " + topic.name());
         }
@@ -107,14 +86,11 @@ record QueueRequests(RequestSender kafka) {
                 .setHostFilter(null)
                 .setOperation(AclOperation.ANY.code())
                 .setPermissionType(AclPermissionType.ANY.code());
-        return send(ApiKeys.DESCRIBE_ACLS, DESCRIBE_ACLS, request, DescribeAclsResponseData.class)
-                        .errorCode()
-                != Errors.SECURITY_DISABLED.code();
+        return send(Call.of(request)).errorCode() != Errors.SECURITY_DISABLED.code();
     }
 
-    private <R extends ApiMessage> R send(ApiKeys api, int version, ApiMessage request, Class<R> response)
-            throws IOException, InterruptedException {
-        return kafka.send(kafka.nodeId(), api, version, request, response, TIMEOUT);
+    private <R extends ApiMessage> R send(Call<R> call) throws IOException, InterruptedException {
+        return kafka.send(kafka.nodeId(), call, TIMEOUT);
     }
 
     /// @param subject what the request was about, such as `topic orders`

@@ -1,5 +1,6 @@
 package io.millrace.client.read;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
@@ -17,10 +18,8 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -151,13 +150,7 @@ public final class MessageCounter {
                 .setMaxBytes(FETCH_BYTES)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(new FetchTopic().setTopic(topic).setPartitions(List.of(wanted))));
-        var topics = kafka.send(
-                        leaderOf(partition),
-                        ApiKeys.FETCH,
-                        NodeFetches.VERSION,
-                        request,
-                        FetchResponseData.class,
-                        TIMEOUT)
+        var topics = kafka.send(leaderOf(partition), Call.of(request).withVersion(NodeFetches.VERSION), TIMEOUT)
                 .responses();
         return topics.isEmpty()
                 ? new PartitionData()

@@ -1,5 +1,6 @@
 package io.millrace.client.read;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
@@ -22,9 +23,7 @@ import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -158,8 +157,7 @@ public final class TopicReader {
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(wanted));
         try {
-            var response =
-                    kafka.send(leader, ApiKeys.FETCH, NodeFetches.VERSION, request, FetchResponseData.class, TIMEOUT);
+            var response = kafka.send(leader, Call.of(request).withVersion(NodeFetches.VERSION), TIMEOUT);
             return response.responses().isEmpty()
                     ? List.of()
                     : response.responses().getFirst().partitions();

@@ -1,5 +1,6 @@
 package io.millrace.client.share;
 
+import io.millrace.client.Call;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
@@ -17,20 +18,15 @@ import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgePartition;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgeTopic;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData.AcknowledgementBatch;
-import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ShareFetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Sends ShareFetch and ShareAcknowledge requests with a [LeaseField] for one client and group.
 record LeaseRequests(KafkaSession kafka, String group) {
-
-    /// The first version with a strict limit of records, and with renewals.
-    private static final int VERSION = 2;
 
     /// `ShareAcquireMode.RECORD_LIMIT`.
     private static final byte RECORD_LIMIT = 1;
@@ -55,7 +51,7 @@ record LeaseRequests(KafkaSession kafka, String group) {
                 .setMaxBytes((int) (maxBytes - held.batchBytes()));
         LeaseField.write(new LeaseField.Lease(options.lockMs(), LeaseField.OF_GROUP, false), request);
         var timeout = held.count() == 0 ? TIMEOUT : FURTHER_FETCH_TIMEOUT;
-        return kafka.send(node, ApiKeys.SHARE_FETCH, VERSION, request, ShareFetchResponseData.class, timeout);
+        return kafka.send(node, Call.of(request), timeout);
     }
 
     /// Waits until one of the partitions may have records, and locks none.
@@ -67,7 +63,7 @@ record LeaseRequests(KafkaSession kafka, String group) {
                 .setMaxBytes(1)
                 .setMaxWaitMs((int) maxWait.toMillis());
         LeaseField.write(new LeaseField.Lease(LeaseField.OF_GROUP, LeaseField.OF_GROUP, true), request);
-        return kafka.send(node, ApiKeys.SHARE_FETCH, VERSION, request, ShareFetchResponseData.class, TIMEOUT);
+        return kafka.send(node, Call.of(request), TIMEOUT);
     }
 
     private ShareFetchRequestData fetchRequest(List<PartitionId> partitions, Uuid lease) {
@@ -105,8 +101,7 @@ record LeaseRequests(KafkaSession kafka, String group) {
         int lockMs = what instanceof Acknowledgement.Renew renew ? renew.lockMs() : LeaseField.OF_GROUP;
         int delayMs = what instanceof Acknowledgement.Release release ? release.delayMs() : LeaseField.OF_GROUP;
         LeaseField.write(new LeaseField.Lease(lockMs, delayMs, false), request);
-        var response = kafka.send(
-                node, ApiKeys.SHARE_ACKNOWLEDGE, VERSION, request, ShareAcknowledgeResponseData.class, TIMEOUT);
+        var response = kafka.send(node, Call.of(request), TIMEOUT);
         if (response.errorCode() != Errors.NONE.code()) return Errors.forCode(response.errorCode());
         return Errors.forCode(
                 response.responses().iterator().next().partitions().getFirst().errorCode());

@@ -1,9 +1,10 @@
 package io.millrace.client.share;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.read.Wakeup;
 import io.millrace.metadata.image.Topic;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +33,6 @@ final class ShareMember {
 
     private static final Logger LOG = LoggerFactory.getLogger(ShareMember.class);
 
-    private static final int HEARTBEAT = 1;
     private static final int JOINING = 0;
     private static final int LEAVING = -1;
 
@@ -144,13 +143,7 @@ final class ShareMember {
                 .setMemberId(id)
                 .setMemberEpoch(memberEpoch)
                 .setSubscribedTopicNames(memberEpoch == LEAVING ? null : List.copyOf(key.topics()));
-        return coordinator.send(
-                kafka,
-                ApiKeys.SHARE_GROUP_HEARTBEAT,
-                HEARTBEAT,
-                request,
-                ShareGroupHeartbeatResponseData.class,
-                response -> Errors.forCode(response.errorCode()));
+        return coordinator.send(kafka, Call.of(request), response -> Errors.forCode(response.errorCode()));
     }
 
     private void leave() throws InterruptedException {

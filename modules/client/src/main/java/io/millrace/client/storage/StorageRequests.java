@@ -1,5 +1,6 @@
 package io.millrace.client.storage;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
@@ -14,10 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Asks nodes about the object store. Methods throw a [ClientException] if the cluster refuses.
@@ -30,7 +28,6 @@ public final class StorageRequests {
 
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(15);
     private static final int POLLS_PER_REPORT = 3;
-    private static final int METADATA_VERSION = 12;
     private static final String SUBJECT = "the object store";
 
     private final RequestSender kafka;
@@ -42,14 +39,7 @@ public final class StorageRequests {
     /// The nodes that are up, in the order of their ids.
     private List<Integer> nodeIds() throws IOException, InterruptedException {
         var request = new MetadataRequestData().setTopics(List.of());
-        var brokers = kafka.send(
-                        kafka.nodeId(),
-                        ApiKeys.METADATA,
-                        METADATA_VERSION,
-                        request,
-                        MetadataResponseData.class,
-                        STATUS_TIMEOUT)
-                .brokers();
+        var brokers = kafka.send(Call.of(request), STATUS_TIMEOUT).brokers();
         return brokers.stream().map(broker -> broker.nodeId()).sorted().toList();
     }
 
@@ -119,13 +109,7 @@ public final class StorageRequests {
             throws IOException, InterruptedException {
         var request = StorageField.add(
                 StorageCodec.encode(query), new ListPartitionReassignmentsRequestData().setTopics(List.of()));
-        var response = kafka.send(
-                node,
-                ApiKeys.LIST_PARTITION_REASSIGNMENTS,
-                0,
-                request,
-                ListPartitionReassignmentsResponseData.class,
-                timeout);
+        var response = kafka.send(node, Call.of(request), timeout);
         var code = Errors.forCode(response.errorCode());
         if (code != Errors.NONE)
             throw ClientException.refused(

@@ -1,7 +1,7 @@
 package io.millrace.client.topic;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
-import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
 import io.millrace.model.access.Operation;
 import io.millrace.model.delay.DelayedAnswer;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -31,47 +30,14 @@ public final class DelayedRecordQueries {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /// Sends a request to any node.
-    @FunctionalInterface
-    public interface Transport {
-        ApiMessage send(ApiKeys api, short version, ApiMessage request) throws IOException, InterruptedException;
+    private final RequestSender kafka;
+
+    private DelayedRecordQueries(RequestSender kafka) {
+        this.kafka = kafka;
     }
 
-    /// Explains that the client lacks a right on a topic.
-    @FunctionalInterface
-    private interface Refusals {
-        ClientException of(String topic, Operation needed) throws InterruptedException;
-    }
-
-    private final Transport transport;
-    private final Refusals refusals;
-
-    private DelayedRecordQueries(Transport transport, Refusals refusals) {
-        this.transport = transport;
-        this.refusals = refusals;
-    }
-
-    /// For a client inside a node.
-    public static DelayedRecordQueries of(KafkaSession kafka) {
-        return new DelayedRecordQueries(
-                (api, version, request) -> kafka.send(kafka.nodeId(), api, version, request, ApiMessage.class, TIMEOUT),
-                (topic, needed) -> TopicMetadata.refusal(
-                        kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic, "topic " + topic, needed));
-    }
-
-    /// For a client that may be inside a node or not.
-    public static DelayedRecordQueries through(RequestSender kafka) {
-        if (kafka instanceof KafkaSession session) return of(session);
-        return over((api, version, request) ->
-                kafka.send(kafka.nodeId(), api, version, request, ApiMessage.class, TIMEOUT));
-    }
-
-    /// For a client with connections of its own.
-    public static DelayedRecordQueries over(Transport transport) {
-        return new DelayedRecordQueries(
-                transport,
-                (topic, _) ->
-                        ClientException.refused(Errors.TOPIC_AUTHORIZATION_FAILED, Optional.empty(), "topic " + topic));
+    public static DelayedRecordQueries of(RequestSender kafka) {
+        return new DelayedRecordQueries(kafka);
     }
 
     /// How many records wait, and when the first is due.
@@ -94,10 +60,12 @@ public final class DelayedRecordQueries {
         var question = new DelayedRecordsField.Question(topic, topicId, DelayedRecordsField.ALL_LOGS, query);
         long deadlineNs = System.nanoTime() + RETRY_TIME.toNanos();
         while (true) {
-            var response = transport.send(question.api(), question.version(), DelayedRecordsField.request(question));
+            var response = kafka.send(
+                    new Call<>(DelayedRecordsField.request(question), question.version(), ApiMessage.class), TIMEOUT);
             var answer = DelayedRecordsField.answer(response);
             if (!(answer instanceof DelayedAnswer.Failed(var code, var reason))) return answer;
-            if (code == Errors.TOPIC_AUTHORIZATION_FAILED) throw refusals.of(topic, needed);
+            if (code == Errors.TOPIC_AUTHORIZATION_FAILED)
+                throw TopicMetadata.refusal(kafka, code, topic, "topic " + topic, needed);
             var refusal = ClientException.refused(code, Optional.of(reason), "topic " + topic);
             if (!refusal.failure().isTemporary() || System.nanoTime() - deadlineNs >= 0) throw refusal;
             Thread.sleep(RETRY_DELAY);

@@ -1,5 +1,6 @@
 package io.millrace.client.topic;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Finds offsets of the partitions of a topic by time. Open transactions are after the end.
@@ -31,9 +31,6 @@ public final class OffsetLookup {
 
     /// The time that stands for the next message that is written.
     public static final long LATEST = -1;
-
-    /// The last version with names of topics and nothing else that is new.
-    private static final int LIST_OFFSETS = 7;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofMillis(50);
@@ -193,9 +190,6 @@ public final class OffsetLookup {
                 .setReplicaId(-1)
                 .setIsolationLevel(isolation.id())
                 .setTopics(List.of(asked));
-        return kafka.send(leader, ApiKeys.LIST_OFFSETS, LIST_OFFSETS, request, ListOffsetsResponseData.class, timeout)
-                .topics()
-                .getFirst()
-                .partitions();
+        return kafka.send(leader, Call.of(request), timeout).topics().getFirst().partitions();
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.client.topic;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
 import io.millrace.model.retention.HeldRecords;
@@ -17,13 +18,10 @@ import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLog
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /// How many bytes the leaders of partitions have on their disks, and for which groups they keep records. Only
 /// clients that may describe the cluster learn that.
 public final class PartitionSizes {
-
-    public static final int DESCRIBE_LOG_DIRS = 4;
 
     /// By topic and partition.
     private final Map<String, Map<Integer, Long>> sizes = new HashMap<>();
@@ -49,10 +47,7 @@ public final class PartitionSizes {
                         leaders.keySet(),
                         node -> kafka.send(
                                 node,
-                                ApiKeys.DESCRIBE_LOG_DIRS,
-                                DESCRIBE_LOG_DIRS,
-                                new DescribeLogDirsRequestData().setTopics(leaders.get(node)),
-                                DescribeLogDirsResponseData.class,
+                                Call.of(new DescribeLogDirsRequestData().setTopics(leaders.get(node))),
                                 NodeRequests.TIMEOUT))
                 .values()
                 .forEach(found::add);

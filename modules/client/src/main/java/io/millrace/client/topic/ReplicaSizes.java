@@ -1,5 +1,6 @@
 package io.millrace.client.topic;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
 import io.millrace.wire.CopiesField;
@@ -13,9 +14,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// What the replicas of all partitions take on the disks of their nodes.
@@ -33,12 +32,7 @@ public final class ReplicaSizes {
         var responses = NodeRequests.sendToAll(
                 nodes,
                 node -> kafka.send(
-                        node,
-                        ApiKeys.DESCRIBE_LOG_DIRS,
-                        PartitionSizes.DESCRIBE_LOG_DIRS,
-                        new DescribeLogDirsRequestData().setTopics(null),
-                        DescribeLogDirsResponseData.class,
-                        NodeRequests.TIMEOUT));
+                        node, Call.of(new DescribeLogDirsRequestData().setTopics(null)), NodeRequests.TIMEOUT));
         var found = new ReplicaSizes();
         for (int node : nodes) {
             var response = responses.get(node);

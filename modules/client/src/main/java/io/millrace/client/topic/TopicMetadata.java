@@ -1,7 +1,7 @@
 package io.millrace.client.topic;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
-import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
@@ -13,15 +13,12 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
-import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Asks for topics with their partitions. A response has only what the client may know.
 public final class TopicMetadata {
 
-    private static final int METADATA = 12;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private TopicMetadata() {}
@@ -47,7 +44,7 @@ public final class TopicMetadata {
     /// The topic.
     ///
     /// @throws ClientException when there is none, or the client may not know of it
-    public static MetadataResponseTopic require(KafkaSession kafka, String topic)
+    public static MetadataResponseTopic require(RequestSender kafka, String topic)
             throws IOException, InterruptedException {
         var found = find(kafka, topic, false);
         var code = Errors.forCode(found.errorCode());
@@ -56,13 +53,13 @@ public final class TopicMetadata {
     }
 
     /// @param what the client has asked for
-    public static ClientException refusal(KafkaSession kafka, Errors code, String topic, String what)
+    public static ClientException refusal(RequestSender kafka, Errors code, String topic, String what)
             throws InterruptedException {
         return refusal(kafka, code, topic, what, Operation.DESCRIBE);
     }
 
     /// @param needed the right that the client lacks if that is the problem: most responses do not say it
-    public static ClientException refusal(KafkaSession kafka, Errors code, String topic, String what, Operation needed)
+    public static ClientException refusal(RequestSender kafka, Errors code, String topic, String what, Operation needed)
             throws InterruptedException {
         var missingRight = code == Errors.TOPIC_AUTHORIZATION_FAILED
                 ? Optional.of(new MissingRight(kafka.user(), needed, ResourceType.TOPIC, topic).message())
@@ -72,8 +69,7 @@ public final class TopicMetadata {
 
     private static List<MetadataResponseTopic> ask(RequestSender kafka, MetadataRequestData request)
             throws IOException, InterruptedException {
-        var response =
-                kafka.send(kafka.nodeId(), ApiKeys.METADATA, METADATA, request, MetadataResponseData.class, TIMEOUT);
+        var response = kafka.send(Call.of(request), TIMEOUT);
         return List.copyOf(response.topics());
     }
 }

@@ -1,12 +1,12 @@
 package io.millrace.client.why;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.cluster.TransactionList;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.group.ShareGroupRequests.Progress;

@@ -1,5 +1,6 @@
 package io.millrace.client.why;
 
+import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.read.CommittedRecords;
@@ -12,19 +13,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
-import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Asks the leaders of one topic for offsets and records, each once. Partitions without an answer are left out.
 record TopicProbe(RequestSender kafka, NodeSurvey nodes, MetadataResponseTopic topic) {
-
-    /// The last version with names of topics.
-    private static final int FETCH = 12;
 
     private static final int SAMPLE_BYTES = 256 << 10;
     private static final int SAMPLE_RECORDS = 500;
@@ -71,10 +66,7 @@ record TopicProbe(RequestSender kafka, NodeSurvey nodes, MetadataResponseTopic t
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(
                         new FetchRequestData.FetchTopic().setTopic(topic.name()).setPartitions(List.of(wanted))));
-        return nodes.ask(
-                        leader,
-                        _ -> kafka.send(
-                                leader, ApiKeys.FETCH, FETCH, request, FetchResponseData.class, NodeSurvey.TIMEOUT))
+        return nodes.ask(leader, _ -> kafka.send(leader, Call.of(request), NodeSurvey.TIMEOUT))
                 .flatMap(response -> response.responses().stream()
                         .flatMap(each -> each.partitions().stream())
                         .findAny())
@@ -93,15 +85,7 @@ record TopicProbe(RequestSender kafka, NodeSurvey nodes, MetadataResponseTopic t
                     .add(new DescribeProducersRequestData.TopicRequest()
                             .setName(topic.name())
                             .setPartitionIndexes(led));
-            var answer = nodes.ask(
-                    node,
-                    _ -> kafka.send(
-                            node,
-                            ApiKeys.DESCRIBE_PRODUCERS,
-                            0,
-                            request,
-                            DescribeProducersResponseData.class,
-                            NodeSurvey.TIMEOUT));
+            var answer = nodes.ask(node, _ -> kafka.send(node, Call.of(request), NodeSurvey.TIMEOUT));
             for (var partition : answer.map(
                             each -> each.topics().iterator().next().partitions())
                     .orElse(List.of()))

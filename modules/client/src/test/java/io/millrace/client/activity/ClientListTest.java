@@ -2,6 +2,7 @@ package io.millrace.client.activity;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.model.activity.ClientQuery;
@@ -23,15 +24,14 @@ class ClientListTest {
         }
 
         @Override
-        public <R extends ApiMessage> R send(
-                int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout)
-                throws UnansweredException {
+        public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) throws UnansweredException {
             if (node == 2) throw new UnansweredException("down");
-            if (api == ApiKeys.DESCRIBE_CLUSTER) return response.cast(new DescribeClusterResponseData());
+            if (call.api() == ApiKeys.DESCRIBE_CLUSTER)
+                return call.responseType().cast(new DescribeClusterResponseData());
             var metadata = new MetadataResponseData();
             for (int id : List.of(1, 2))
                 metadata.brokers().add(new MetadataResponseData.MetadataResponseBroker().setNodeId(id));
-            return response.cast(metadata);
+            return call.responseType().cast(metadata);
         }
     }
 

@@ -2,6 +2,7 @@ package io.millrace.client.deadletter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.wire.RedriveCheckField;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -49,22 +49,22 @@ final class ScriptedCluster implements RequestSender {
     }
 
     @Override
-    public <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout) {
-        return response.cast(
-                switch (request) {
-                    case MetadataRequestData metadata -> describe(metadata);
-                    case ProduceRequestData produce -> append(produce);
-                    case EndTxnRequestData end -> end(end.committed());
-                    case FindCoordinatorRequestData _ ->
-                        new FindCoordinatorResponseData()
-                                .setCoordinators(List.of(new FindCoordinatorResponseData.Coordinator()));
-                    case OffsetFetchRequestData _ ->
-                        new OffsetFetchResponseData()
-                                .setGroups(List.of(new OffsetFetchResponseData.OffsetFetchResponseGroup()));
-                    case AddPartitionsToTxnRequestData _ -> added();
-                    default -> api.messageType.newResponse();
-                });
+    public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) {
+        return call.responseType()
+                .cast(
+                        switch (call.request()) {
+                            case MetadataRequestData metadata -> describe(metadata);
+                            case ProduceRequestData produce -> append(produce);
+                            case EndTxnRequestData end -> end(end.committed());
+                            case FindCoordinatorRequestData _ ->
+                                new FindCoordinatorResponseData()
+                                        .setCoordinators(List.of(new FindCoordinatorResponseData.Coordinator()));
+                            case OffsetFetchRequestData _ ->
+                                new OffsetFetchResponseData()
+                                        .setGroups(List.of(new OffsetFetchResponseData.OffsetFetchResponseGroup()));
+                            case AddPartitionsToTxnRequestData _ -> added();
+                            default -> call.api().messageType.newResponse();
+                        });
     }
 
     private MetadataResponseData describe(MetadataRequestData request) {

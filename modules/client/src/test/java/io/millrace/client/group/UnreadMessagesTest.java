@@ -2,7 +2,7 @@ package io.millrace.client.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.client.group.CoordinatorRequests.Committed;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.read.TopicInMemory;
 import io.millrace.client.topic.OffsetLookup;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.millrace.client.produce;
 
+import io.millrace.client.Call;
 import io.millrace.client.TestSession;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
@@ -15,7 +16,6 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponseCollection;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// The leader of the only partition of `orders`. It gives the responses that a test has chosen.
@@ -39,12 +39,14 @@ public final class OrdersLeader extends TestSession {
     }
 
     @Override
-    public <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout) {
-        if (!(request instanceof ProduceRequestData produce)) throw new IllegalArgumentException(api.toString());
+    public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) {
+        if (!(call.request() instanceof ProduceRequestData produce))
+            throw new IllegalArgumentException(call.api().toString());
         requests.add(produce);
         var topic = new TopicProduceResponse().setName("orders").setPartitionResponses(List.of(responses.remove()));
-        return response.cast(new ProduceResponseData()
-                .setResponses(new TopicProduceResponseCollection(List.of(topic).iterator())));
+        return call.responseType()
+                .cast(new ProduceResponseData()
+                        .setResponses(new TopicProduceResponseCollection(
+                                List.of(topic).iterator())));
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.client.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.Call;
 import io.millrace.client.TestSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.topic.OffsetLookup;
@@ -42,7 +43,6 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -140,20 +140,21 @@ public final class TopicInMemory extends TestSession {
     }
 
     @Override
-    public <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout)
-            throws UnansweredException {
+    public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) throws UnansweredException {
         if (silentNodes.contains(node) || lostResponses-- > 0) throw new UnansweredException("no connection");
-        return response.cast(
-                switch (request) {
-                    case FetchRequestData fetch -> fetch(fetch);
-                    case ListOffsetsRequestData lookup -> offsets(lookup);
-                    case MetadataRequestData _ -> metadata();
-                    case FindCoordinatorRequestData _ ->
-                        new FindCoordinatorResponseData().setCoordinators(List.of(new Coordinator().setNodeId(0)));
-                    case OffsetFetchRequestData _ -> committedOffsets();
-                    default -> throw new IllegalArgumentException(api.toString());
-                });
+        return call.responseType()
+                .cast(
+                        switch (call.request()) {
+                            case FetchRequestData fetch -> fetch(fetch);
+                            case ListOffsetsRequestData lookup -> offsets(lookup);
+                            case MetadataRequestData _ -> metadata();
+                            case FindCoordinatorRequestData _ ->
+                                new FindCoordinatorResponseData()
+                                        .setCoordinators(List.of(new Coordinator().setNodeId(0)));
+                            case OffsetFetchRequestData _ -> committedOffsets();
+                            default ->
+                                throw new IllegalArgumentException(call.api().toString());
+                        });
     }
 
     private MetadataResponseData metadata() {

@@ -1,5 +1,6 @@
 package io.millrace.client.share;
 
+import io.millrace.client.Call;
 import io.millrace.client.TestSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.metadata.image.ClusterLevel;
@@ -35,7 +36,6 @@ import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
@@ -104,21 +104,23 @@ final class LeadersInMemory extends TestSession {
     }
 
     @Override
-    public synchronized <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout)
+    public synchronized <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout)
             throws UnansweredException, InterruptedException {
         if (node == silentNode) throw new UnansweredException("no response");
-        return response.cast(
-                switch (request) {
-                    case FindCoordinatorRequestData _ ->
-                        new FindCoordinatorResponseData()
-                                .setCoordinators(List.of(new FindCoordinatorResponseData.Coordinator().setNodeId(1)));
-                    case ShareGroupHeartbeatRequestData heartbeat -> heartbeat(heartbeat);
-                    case ShareFetchRequestData fetch ->
-                        LeaseField.read(fetch).orElseThrow().isProbe() ? probe(fetch) : fetch(fetch);
-                    case ShareAcknowledgeRequestData acknowledge -> acknowledge(acknowledge);
-                    default -> throw new IllegalArgumentException(api.toString());
-                });
+        return call.responseType()
+                .cast(
+                        switch (call.request()) {
+                            case FindCoordinatorRequestData _ ->
+                                new FindCoordinatorResponseData()
+                                        .setCoordinators(
+                                                List.of(new FindCoordinatorResponseData.Coordinator().setNodeId(1)));
+                            case ShareGroupHeartbeatRequestData heartbeat -> heartbeat(heartbeat);
+                            case ShareFetchRequestData fetch ->
+                                LeaseField.read(fetch).orElseThrow().isProbe() ? probe(fetch) : fetch(fetch);
+                            case ShareAcknowledgeRequestData acknowledge -> acknowledge(acknowledge);
+                            default ->
+                                throw new IllegalArgumentException(call.api().toString());
+                        });
     }
 
     private ShareGroupHeartbeatResponseData heartbeat(ShareGroupHeartbeatRequestData request) {

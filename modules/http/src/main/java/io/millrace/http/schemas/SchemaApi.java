@@ -3,6 +3,7 @@ package io.millrace.http.schemas;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.http.rest.route.PercentEncoding;
@@ -22,8 +23,6 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.MetadataRequestData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,8 +59,6 @@ public final class SchemaApi {
 
     /// How long further requests wait.
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
-
-    private static final int METADATA = 12;
 
     private final KafkaSessions sessions;
     private final SchemaStore store;
@@ -141,13 +138,7 @@ public final class SchemaApi {
 
     /// A request that costs nothing waits as long as the quotas of the client demand.
     private static void awaitQuota(KafkaSession session) throws UnansweredException, InterruptedException {
-        session.send(
-                session.nodeId(),
-                ApiKeys.METADATA,
-                METADATA,
-                new MetadataRequestData().setTopics(List.of()),
-                MetadataResponseData.class,
-                Duration.ofSeconds(30));
+        session.send(Call.of(new MetadataRequestData().setTopics(List.of())), Duration.ofSeconds(30));
     }
 
     private RegistryReply respond(HttpExchange exchange, byte[] body, KafkaSession session)

@@ -2,6 +2,7 @@ package io.millrace.http.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.metadata.controller.SkippedEpochs;
@@ -29,8 +30,6 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -54,7 +53,6 @@ public final class SchemaStore {
 
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(50);
-    private static final int CREATE_TOPICS = 7;
     private static final int METHOD_NOT_ALLOWED = 405;
     private static final int UNSUPPORTED_MEDIA_TYPE = 415;
     private static final String CHANGED = "other requests change it";
@@ -405,13 +403,7 @@ public final class SchemaStore {
         var request = new CreateTopicsRequestData().setTimeoutMs((int) APPEND_TIMEOUT.toMillis());
         request.topics().add(created);
         try {
-            var result = node.send(
-                            node.nodeId(),
-                            ApiKeys.CREATE_TOPICS,
-                            CREATE_TOPICS,
-                            request,
-                            CreateTopicsResponseData.class,
-                            APPEND_TIMEOUT)
+            var result = node.send(Call.of(request), APPEND_TIMEOUT)
                     .topics()
                     .iterator()
                     .next();

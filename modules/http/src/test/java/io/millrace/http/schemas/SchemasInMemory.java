@@ -2,6 +2,7 @@ package io.millrace.http.schemas;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.Call;
 import io.millrace.client.TestSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.metadata.controller.RecoveredMetadata;
@@ -40,7 +41,6 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartit
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
@@ -148,21 +148,22 @@ final class SchemasInMemory extends TestSession implements SchemaAppends {
     }
 
     @Override
-    public synchronized <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> response, Duration timeout)
+    public synchronized <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout)
             throws UnansweredException {
         if (!canBeRead) {
             refusedReads.incrementAndGet();
             throw new UnansweredException("no connection");
         }
-        return response.cast(
-                switch (request) {
-                    case CreateTopicsRequestData create -> create(create);
-                    case FetchRequestData fetch -> fetch(fetch);
-                    case ListOffsetsRequestData lookup -> end(lookup);
-                    case MetadataRequestData _ -> new MetadataResponseData();
-                    default -> throw new IllegalArgumentException(api.toString());
-                });
+        return call.responseType()
+                .cast(
+                        switch (call.request()) {
+                            case CreateTopicsRequestData create -> create(create);
+                            case FetchRequestData fetch -> fetch(fetch);
+                            case ListOffsetsRequestData lookup -> end(lookup);
+                            case MetadataRequestData _ -> new MetadataResponseData();
+                            default ->
+                                throw new IllegalArgumentException(call.api().toString());
+                        });
     }
 
     private CreateTopicsResponseData create(CreateTopicsRequestData request) {

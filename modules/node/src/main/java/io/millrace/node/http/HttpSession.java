@@ -3,6 +3,7 @@ package io.millrace.node.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.broker.InProcessConnection;
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.TextTooLongException;
 import io.millrace.client.UnansweredException;
@@ -23,9 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
-import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
-import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -88,22 +87,10 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     /// Logs in with a mechanism that has one message.
     void login(String mechanism, byte[] message) throws Problem, InterruptedException {
         try {
-            var handshake = send(
-                    cluster.nodeId(),
-                    ApiKeys.SASL_HANDSHAKE,
-                    1,
-                    new SaslHandshakeRequestData().setMechanism(mechanism),
-                    SaslHandshakeResponseData.class,
-                    LOGIN_TIMEOUT);
+            var handshake = send(Call.of(new SaslHandshakeRequestData().setMechanism(mechanism)), LOGIN_TIMEOUT);
             if (handshake.errorCode() != Errors.NONE.code())
                 throw HttpSessions.unauthorized("this node accepts only " + handshake.mechanisms());
-            var response = send(
-                    cluster.nodeId(),
-                    ApiKeys.SASL_AUTHENTICATE,
-                    2,
-                    new SaslAuthenticateRequestData().setAuthBytes(message),
-                    SaslAuthenticateResponseData.class,
-                    LOGIN_TIMEOUT);
+            var response = send(Call.of(new SaslAuthenticateRequestData().setAuthBytes(message)), LOGIN_TIMEOUT);
             // a refused token has an error in its content only, and the client would confirm that
             if (response.errorCode() != Errors.NONE.code() || response.authBytes().length > 0)
                 throw HttpSessions.unauthorized(
@@ -170,23 +157,23 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     }
 
     @Override
-    public <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> type, Duration timeout)
+    public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout)
             throws UnansweredException, InterruptedException {
         long nowNs = cluster.clock().monotonicNs();
         lastUseNs = nowNs;
         if (node != cluster.nodeId() && !isUsable(nowNs)) throw new UnansweredException("the login has ended");
-        var frame = encode(api, version, request);
-        boolean isPoll = request instanceof ShareFetchRequestData fetch && fetch.maxWaitMs() > 0;
+        var frame = encode(call.api(), call.version(), call.request());
+        boolean isPoll = call.request() instanceof ShareFetchRequestData fetch && fetch.maxWaitMs() > 0;
         var requests = isPoll ? cluster.polls() : cluster.requests();
         var response = await(
                 node,
                 node == cluster.nodeId() ? connection.send(frame) : forward(requests, node, frame, timeout),
                 timeout);
-        return type.cast(
-                response.hasRemaining()
-                        ? KafkaFrames.decodeResponse(api, (short) version, response)
-                        : api.messageType.newResponse());
+        return call.responseType()
+                .cast(
+                        response.hasRemaining()
+                                ? KafkaFrames.decodeResponse(call.api(), (short) call.version(), response)
+                                : call.api().messageType.newResponse());
     }
 
     private static ByteBuffer encode(ApiKeys api, int version, ApiMessage request) {

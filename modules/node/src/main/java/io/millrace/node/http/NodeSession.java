@@ -1,6 +1,7 @@
 package io.millrace.node.http;
 
 import io.millrace.broker.InProcessConnection;
+import io.millrace.client.Call;
 import io.millrace.client.UnansweredException;
 import io.millrace.link.bridge.runtime.RabbitBridges;
 import io.millrace.metadata.image.ClusterImage;
@@ -87,14 +88,13 @@ final class NodeSession implements RabbitBridges.Session {
     }
 
     @Override
-    public <R extends ApiMessage> R send(
-            int node, ApiKeys api, int version, ApiMessage request, Class<R> type, Duration timeout)
+    public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout)
             throws UnansweredException, InterruptedException {
         try {
             var response = node == nodeId
-                    ? sendHere(api, (short) version, request)
-                    : sendTo(node, api, (short) version, request, timeout);
-            return type.cast(new ResponseWait(nodeId, this::image).await(node, response, timeout));
+                    ? sendHere(call.api(), (short) call.version(), call.request())
+                    : sendTo(node, call.api(), (short) call.version(), call.request(), timeout);
+            return call.responseType().cast(new ResponseWait(nodeId, this::image).await(node, response, timeout));
         } catch (ExecutionException e) {
             throw new UnansweredException("node %d: %s"
                     .formatted(node, Objects.requireNonNull(e.getCause()).getMessage()));

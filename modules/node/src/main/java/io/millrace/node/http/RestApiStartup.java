@@ -1,5 +1,6 @@
 package io.millrace.node.http;
 
+import io.millrace.client.Call;
 import io.millrace.client.read.NodeFetches;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
@@ -38,8 +39,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /// Connects the REST API and the schema registry with the broker of this node and with the other nodes.
@@ -116,8 +115,7 @@ public final class RestApiStartup {
         var rules = AccessSettings.rules(config.values());
         return new RestApi(
                 sessions,
-                (id, request, timeout) ->
-                        node.send(id, ApiKeys.FETCH, NodeFetches.VERSION, request, FetchResponseData.class, timeout),
+                (id, request, timeout) -> node.send(id, Call.of(request).withVersion(NodeFetches.VERSION), timeout),
                 new HttpMembers(peers, loops),
                 new MetricsSources(metrics, new HttpMetrics(peers, loops.getFirst())),
                 new RecordCodecs(new SchemaRecordEncoder(schemas, rules), new SchemaRecordDecoder(schemas, rules)),

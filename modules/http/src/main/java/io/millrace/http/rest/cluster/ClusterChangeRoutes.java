@@ -1,7 +1,8 @@
 package io.millrace.http.rest.cluster;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
-import io.millrace.client.cluster.Setting;
+import io.millrace.client.config.Setting;
 import io.millrace.config.ServerSettings;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
@@ -15,20 +16,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKeyCollection;
-import org.apache.kafka.common.message.UpdateFeaturesResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `PATCH /api/v1/cluster` and `PATCH /api/v1/nodes/{node}`: finishes an upgrade, and lets a node lead partitions or
 /// not.
 public final class ClusterChangeRoutes {
 
-    private static final int UPDATE_FEATURES = 2;
-    private static final int ELECT_LEADERS = 2;
     private static final byte UPGRADE = 1;
     private static final byte PREFERRED = 0;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -49,14 +45,10 @@ public final class ClusterChangeRoutes {
                 .setMaxVersionLevel((short) level)
                 .setUpgradeType(UPGRADE);
         var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.UPDATE_FEATURES,
-                UPDATE_FEATURES,
-                new UpdateFeaturesRequestData()
+                Call.of(new UpdateFeaturesRequestData()
                         .setTimeoutMs((int) TIMEOUT.toMillis())
                         .setFeatureUpdates(
-                                new FeatureUpdateKeyCollection(List.of(update).iterator())),
-                UpdateFeaturesResponseData.class,
+                                new FeatureUpdateKeyCollection(List.of(update).iterator()))),
                 TIMEOUT);
         check(response.errorCode(), Optional.ofNullable(response.errorMessage()), "the feature level");
         return RestResponse.json(
@@ -96,14 +88,10 @@ public final class ClusterChangeRoutes {
     /// The cluster would do it within a minute. What cannot be led by the first replica now keeps its leader.
     private static void electPreferredLeaders(KafkaSession kafka) throws Problem, IOException, InterruptedException {
         var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.ELECT_LEADERS,
-                ELECT_LEADERS,
-                new ElectLeadersRequestData()
+                Call.of(new ElectLeadersRequestData()
                         .setElectionType(PREFERRED)
                         .setTopicPartitions(null)
-                        .setTimeoutMs((int) TIMEOUT.toMillis()),
-                ElectLeadersResponseData.class,
+                        .setTimeoutMs((int) TIMEOUT.toMillis())),
                 TIMEOUT);
         check(response.errorCode(), Optional.empty(), "the leaders");
     }

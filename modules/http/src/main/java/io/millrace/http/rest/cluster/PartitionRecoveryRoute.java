@@ -1,5 +1,6 @@
 package io.millrace.http.rest.cluster;
 
+import io.millrace.client.Call;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RestRequest;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `POST /api/v1/partitions/recover`: gives partitions without a leader one that may lack records, as
@@ -46,12 +46,10 @@ public final class PartitionRecoveryRoute {
             return isAll ? List.<TopicPartition>of() : List.of(new TopicPartition(topic, partition));
         });
         var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.ELECT_LEADERS,
-                PartitionRecoveryField.VERSION,
-                PartitionRecoveryField.newRequest(selected.isEmpty() ? null : selected, (int) TIMEOUT.toMillis())
-                        .data(),
-                ElectLeadersResponseData.class,
+                Call.of(PartitionRecoveryField.newRequest(
+                                        selected.isEmpty() ? null : selected, (int) TIMEOUT.toMillis())
+                                .data())
+                        .withVersion(PartitionRecoveryField.VERSION),
                 TIMEOUT);
         var recovered = recoveredPartitions(response);
         var image = kafka.image();

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.cluster;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.topic.ReplicaSizes;
 import io.millrace.http.rest.route.Problem;
@@ -14,16 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
-import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `GET /api/v1/quotas`: the quotas of users, client ids, IP addresses and topics.
 public final class QuotasRoute {
 
-    private static final int DESCRIBE_CLIENT_QUOTAS = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private QuotasRoute() {}
@@ -31,13 +29,7 @@ public final class QuotasRoute {
     /// Lists them, disk quotas with what their topics take.
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
-        var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.DESCRIBE_CLIENT_QUOTAS,
-                DESCRIBE_CLIENT_QUOTAS,
-                new DescribeClientQuotasRequestData(),
-                DescribeClientQuotasResponseData.class,
-                TIMEOUT);
+        var response = kafka.send(Call.of(new DescribeClientQuotasRequestData()), TIMEOUT);
         var code = Errors.forCode(response.errorCode());
         if (code != Errors.NONE) throw Problem.of(code, Optional.ofNullable(response.errorMessage()), "the quotas");
         var used = usedBytes(kafka, response.entries());

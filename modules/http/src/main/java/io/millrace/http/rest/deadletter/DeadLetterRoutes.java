@@ -1,5 +1,6 @@
 package io.millrace.http.rest.deadletter;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterCount;
@@ -28,8 +29,6 @@ import java.util.TreeMap;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
-import org.apache.kafka.common.message.DeleteRecordsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `/api/v1/dlq`: shows and deletes dead letters. [RedriveRoute] sends them back.
@@ -41,7 +40,6 @@ public final class DeadLetterRoutes {
             "for example {\"redriven\": true, \"until\": \"2026-12-24T18:00:00Z\", \"dry_run\": true}";
     private static final int MAX_MESSAGES = 1_000;
     private static final long MAX_BYTES = 4 << 20;
-    private static final int DELETE_RECORDS = 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private DeadLetterRoutes() {}
@@ -177,13 +175,7 @@ public final class DeadLetterRoutes {
         request.topics().add(wanted);
         var leaders = PartitionLeaders.group(kafka, topic, Set.of(partition));
         if (leaders.isEmpty()) throw Problem.of(Errors.LEADER_NOT_AVAILABLE, Optional.empty(), "topic " + topic);
-        var response = kafka.send(
-                leaders.keySet().iterator().next(),
-                ApiKeys.DELETE_RECORDS,
-                DELETE_RECORDS,
-                request,
-                DeleteRecordsResponseData.class,
-                TIMEOUT);
+        var response = kafka.send(leaders.keySet().iterator().next(), Call.of(request), TIMEOUT);
         for (var result : response.topics())
             for (var each : result.partitions())
                 if (each.errorCode() != Errors.NONE.code())

@@ -1,11 +1,11 @@
 package io.millrace.http.rest.deadletter;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterStates;
 import io.millrace.client.deadletter.RedriveProgress;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.read.TopicReader;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;

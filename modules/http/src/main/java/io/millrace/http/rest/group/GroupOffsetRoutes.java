@@ -1,8 +1,9 @@
 package io.millrace.http.rest.group;
 
+import io.millrace.client.Call;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.KafkaSession;
-import io.millrace.client.group.CoordinatorRequests;
-import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.group.ShareGroupRequests.Progress;
@@ -26,14 +27,10 @@ import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection;
-import org.apache.kafka.common.message.OffsetDeleteResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `/api/v1/consumer-groups/{group}/offsets`: up to where a group has read.
 public final class GroupOffsetRoutes {
-
-    private static final int OFFSET_DELETE = 0;
 
     private GroupOffsetRoutes() {}
 
@@ -188,10 +185,7 @@ public final class GroupOffsetRoutes {
                         .toList())));
         var response = coordinator.send(
                 kafka,
-                ApiKeys.OFFSET_DELETE,
-                OFFSET_DELETE,
-                new OffsetDeleteRequestData().setGroupId(group).setTopics(topics),
-                OffsetDeleteResponseData.class,
+                Call.of(new OffsetDeleteRequestData().setGroupId(group).setTopics(topics)),
                 each -> Errors.forCode(each.errorCode()));
         var code = Errors.forCode(response.errorCode());
         if (code != Errors.NONE) throw coordinator.refusal(code, Optional.empty());

@@ -1,10 +1,11 @@
 package io.millrace.http.rest.group;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.deadletter.RedriveProgress;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.queue.QueueQueries;
@@ -24,15 +25,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.ListGroupsRequestData;
-import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `/api/v1/consumer-groups` and `/api/v1/consumer-groups/{group}`: the groups, their members, and their deletion.
 public final class GroupRoutes {
 
-    private static final int LIST_GROUPS = 5;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private GroupRoutes() {}
@@ -71,13 +69,7 @@ public final class GroupRoutes {
         while (kafka.image().node(node.id()).filter(Node::isActive).isPresent()) {
             boolean isLate = System.nanoTime() - deadlineNs >= 0;
             try {
-                var response = kafka.send(
-                        node.id(),
-                        ApiKeys.LIST_GROUPS,
-                        LIST_GROUPS,
-                        new ListGroupsRequestData(),
-                        ListGroupsResponseData.class,
-                        TIMEOUT);
+                var response = kafka.send(node.id(), Call.of(new ListGroupsRequestData()), TIMEOUT);
                 var code = Errors.forCode(response.errorCode());
                 if (code == Errors.NONE) return response.groups();
                 if (code != Errors.COORDINATOR_LOAD_IN_PROGRESS || isLate)

@@ -1,9 +1,9 @@
 package io.millrace.http.rest.group;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.KafkaSession;
-import io.millrace.client.group.CoordinatorRequests;
-import io.millrace.client.group.CoordinatorRequests.Committed;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.offset.OffsetBounds;
 import io.millrace.client.offset.OffsetMove;

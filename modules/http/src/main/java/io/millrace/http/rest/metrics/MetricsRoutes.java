@@ -2,6 +2,7 @@ package io.millrace.http.rest.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
 import io.millrace.http.rest.route.Problem;
@@ -16,8 +17,6 @@ import java.util.ArrayList;
 import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.message.DescribeClusterResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
@@ -119,11 +118,8 @@ public final class MetricsRoutes {
     /// Metrics name topics and tell about the whole cluster, so they need the right to describe it.
     private static void requireDescribe(KafkaSession kafka) throws Problem, IOException, InterruptedException {
         var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.DESCRIBE_CLUSTER,
-                DESCRIBE_CLUSTER,
-                new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true),
-                DescribeClusterResponseData.class,
+                Call.of(new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true))
+                        .withVersion(DESCRIBE_CLUSTER),
                 TIMEOUT);
         boolean isAllowed =
                 Utils.from32BitField(response.clusterAuthorizedOperations()).contains(AclOperation.DESCRIBE.code());

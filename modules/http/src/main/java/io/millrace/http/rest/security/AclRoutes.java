@@ -1,5 +1,6 @@
 package io.millrace.http.rest.security;
 
+import io.millrace.client.Call;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RestRequest;
@@ -16,13 +17,9 @@ import java.util.Set;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
-import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
-import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
@@ -30,7 +27,6 @@ import org.apache.kafka.common.resource.ResourceType;
 /// `/api/v1/acls`: which clients may do what. An ACL has the same fields in every request and response.
 public final class AclRoutes {
 
-    private static final int VERSION = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String EXAMPLE = "for example {\"principal\": \"User:billing\", \"permission\": \"allow\", "
             + "\"operation\": \"read\", \"resource_type\": \"topic\", \"resource_name\": \"orders\"}";
@@ -76,18 +72,14 @@ public final class AclRoutes {
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
         var response = request.kafka()
                 .send(
-                        request.kafka().nodeId(),
-                        ApiKeys.DESCRIBE_ACLS,
-                        VERSION,
-                        new DescribeAclsRequestData()
+                        Call.of(new DescribeAclsRequestData()
                                 .setResourceTypeFilter(ResourceType.ANY.code())
                                 .setResourceNameFilter(null)
                                 .setPrincipalFilter(null)
                                 .setHostFilter(null)
                                 .setPatternTypeFilter(PatternType.ANY.code())
                                 .setOperation(AclOperation.ANY.code())
-                                .setPermissionType(AclPermissionType.ANY.code()),
-                        DescribeAclsResponseData.class,
+                                .setPermissionType(AclPermissionType.ANY.code())),
                         TIMEOUT);
         require(response.errorCode(), Optional.ofNullable(response.errorMessage()));
         return RestResponse.json(200, out -> {
@@ -118,14 +110,8 @@ public final class AclRoutes {
                 .setResourceType(acl.type().code())
                 .setResourceName(acl.name())
                 .setResourcePatternType(acl.pattern().code());
-        var response = request.kafka()
-                .send(
-                        request.kafka().nodeId(),
-                        ApiKeys.CREATE_ACLS,
-                        VERSION,
-                        new CreateAclsRequestData().setCreations(List.of(creation)),
-                        CreateAclsResponseData.class,
-                        TIMEOUT);
+        var response =
+                request.kafka().send(Call.of(new CreateAclsRequestData().setCreations(List.of(creation))), TIMEOUT);
         for (var result : response.results()) require(result.errorCode(), Optional.ofNullable(result.errorMessage()));
         return RestResponse.json(201, acl::writeTo);
     }
@@ -141,14 +127,7 @@ public final class AclRoutes {
                 .setResourceTypeFilter(acl.type().code())
                 .setResourceNameFilter(acl.name())
                 .setPatternTypeFilter(acl.pattern().code());
-        var response = request.kafka()
-                .send(
-                        request.kafka().nodeId(),
-                        ApiKeys.DELETE_ACLS,
-                        VERSION,
-                        new DeleteAclsRequestData().setFilters(List.of(filter)),
-                        DeleteAclsResponseData.class,
-                        TIMEOUT);
+        var response = request.kafka().send(Call.of(new DeleteAclsRequestData().setFilters(List.of(filter))), TIMEOUT);
         var result = response.filterResults().getFirst();
         require(result.errorCode(), Optional.ofNullable(result.errorMessage()));
         if (result.matchingAcls().isEmpty())

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.security;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
@@ -15,10 +16,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
-import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
-import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
@@ -27,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// `/api/v1/users`: the users that log in with a password. The cluster gets only what SCRAM derives from it.
 public final class UserRoutes {
 
-    private static final int VERSION = 0;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MIN_PASSWORD_LENGTH = 8;
 
@@ -121,13 +118,7 @@ public final class UserRoutes {
 
     private static Map<String, List<ScramMechanism>> users(KafkaSession kafka)
             throws Problem, IOException, InterruptedException {
-        var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS,
-                VERSION,
-                new DescribeUserScramCredentialsRequestData().setUsers(null),
-                DescribeUserScramCredentialsResponseData.class,
-                TIMEOUT);
+        var response = kafka.send(Call.of(new DescribeUserScramCredentialsRequestData().setUsers(null)), TIMEOUT);
         require(response.errorCode(), response.errorMessage(), "the users");
         var users = new TreeMap<String, List<ScramMechanism>>();
         for (var user : response.results())
@@ -167,13 +158,7 @@ public final class UserRoutes {
 
     private static void alter(KafkaSession kafka, String name, AlterUserScramCredentialsRequestData change)
             throws Problem, IOException, InterruptedException {
-        var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-                VERSION,
-                change,
-                AlterUserScramCredentialsResponseData.class,
-                TIMEOUT);
+        var response = kafka.send(Call.of(change), TIMEOUT);
         for (var result : response.results()) require(result.errorCode(), result.errorMessage(), "user " + name);
     }
 

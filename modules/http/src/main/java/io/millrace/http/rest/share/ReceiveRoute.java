@@ -1,8 +1,8 @@
 package io.millrace.http.rest.share;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
-import io.millrace.client.group.CoordinatorRequests;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.share.LeasedMessages;
 import io.millrace.client.share.ReceiveOptions;

@@ -1,7 +1,8 @@
 package io.millrace.http.rest.topic;
 
+import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
-import io.millrace.client.cluster.Setting;
+import io.millrace.client.config.Setting;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
@@ -17,17 +18,13 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopicCollection;
-import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCollection;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfigCollection;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
-import org.apache.kafka.common.message.DeleteTopicsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// `/api/v1/topics/{topic}`.
 public final class TopicChangeRoutes {
 
-    private static final int CREATE_TOPICS = 7;
-    private static final int CREATE_PARTITIONS = 3;
-    private static final int DELETE_TOPICS = 6;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private TopicChangeRoutes() {}
@@ -56,13 +50,9 @@ public final class TopicChangeRoutes {
                 .setReplicationFactor((short) spec.replicas())
                 .setConfigs(configs);
         var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.CREATE_TOPICS,
-                CREATE_TOPICS,
-                new CreateTopicsRequestData()
+                Call.of(new CreateTopicsRequestData()
                         .setTimeoutMs((int) TIMEOUT.toMillis())
-                        .setTopics(new CreatableTopicCollection(List.of(topic).iterator())),
-                CreateTopicsResponseData.class,
+                        .setTopics(new CreatableTopicCollection(List.of(topic).iterator()))),
                 TIMEOUT);
         var result = response.topics().iterator().next();
         check(result.errorCode(), result.errorMessage(), spec.name());
@@ -95,15 +85,11 @@ public final class TopicChangeRoutes {
             throws Problem, IOException, InterruptedException {
         var grown = new CreatePartitionsTopic().setName(topic).setCount(count).setAssignments(null);
         var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.CREATE_PARTITIONS,
-                CREATE_PARTITIONS,
-                new CreatePartitionsRequestData()
+                Call.of(new CreatePartitionsRequestData()
                         .setTimeoutMs((int) TIMEOUT.toMillis())
                         .setValidateOnly(validateOnly)
                         .setTopics(new CreatePartitionsTopicCollection(
-                                List.of(grown).iterator())),
-                CreatePartitionsResponseData.class,
+                                List.of(grown).iterator()))),
                 TIMEOUT);
         var result = response.results().getFirst();
         check(result.errorCode(), result.errorMessage(), topic);
@@ -133,13 +119,9 @@ public final class TopicChangeRoutes {
         var kafka = request.kafka();
         var name = request.parameter("topic");
         var response = kafka.send(
-                kafka.nodeId(),
-                ApiKeys.DELETE_TOPICS,
-                DELETE_TOPICS,
-                new DeleteTopicsRequestData()
+                Call.of(new DeleteTopicsRequestData()
                         .setTimeoutMs((int) TIMEOUT.toMillis())
-                        .setTopics(List.of(new DeleteTopicState().setName(name))),
-                DeleteTopicsResponseData.class,
+                        .setTopics(List.of(new DeleteTopicState().setName(name)))),
                 TIMEOUT);
         var result = response.responses().iterator().next();
         check(result.errorCode(), result.errorMessage(), name);

@@ -1,7 +1,7 @@
 package io.millrace.http.rest.topic;
 
 import io.millrace.client.cluster.PartitionHealth;
-import io.millrace.client.cluster.Setting;
+import io.millrace.client.config.Setting;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionSizes;
 import io.millrace.client.topic.TopicMetadata;

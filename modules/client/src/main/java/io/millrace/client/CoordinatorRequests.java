@@ -1,8 +1,5 @@
-package io.millrace.client.group;
+package io.millrace.client;
 
-import io.millrace.client.ClientException;
-import io.millrace.client.RequestSender;
-import io.millrace.client.UnansweredException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -14,7 +11,6 @@ import java.util.function.Function;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -23,24 +19,12 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Sends requests for one consumer group or transactional id to its coordinator, and finds that again when it has
 /// moved. Any thread may use it.
 public final class CoordinatorRequests {
-
-    /// The last version before share groups.
-    private static final int FIND_COORDINATOR = 4;
-
-    /// The last version with names of topics.
-    private static final int OFFSET_FETCH = 9;
-
-    /// The last version with names of topics.
-    private static final int OFFSET_COMMIT = 9;
-
-    private static final int DELETE_GROUPS = 2;
 
     /// The epoch of a request that does not come from a member.
     public static final int NO_MEMBER = -1;
@@ -76,13 +60,7 @@ public final class CoordinatorRequests {
     /// Sends a request to the coordinator. If that fails, the next one gets it, so it must be harmless to repeat.
     ///
     /// @param codeOf the error in a response that concerns the whole request, or one of them
-    public <R extends ApiMessage> R send(
-            RequestSender kafka,
-            ApiKeys api,
-            int version,
-            ApiMessage request,
-            Class<R> type,
-            Function<R, Errors> codeOf)
+    public <R extends ApiMessage> R send(RequestSender kafka, Call<R> call, Function<R, Errors> codeOf)
             throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
@@ -91,7 +69,7 @@ public final class CoordinatorRequests {
             coordinator = UNKNOWN;
             R response;
             try {
-                response = kafka.send(node, api, version, request, type, TIMEOUT);
+                response = kafka.send(node, call, TIMEOUT);
             } catch (UnansweredException e) {
                 if (System.nanoTime() - deadlineNs >= 0) throw e;
                 Thread.sleep(RETRY);
@@ -109,13 +87,7 @@ public final class CoordinatorRequests {
     private int findCoordinator(RequestSender kafka, long deadlineNs) throws IOException, InterruptedException {
         var request = new FindCoordinatorRequestData().setKeyType(keyType).setCoordinatorKeys(List.of(name));
         while (true) {
-            var response = kafka.send(
-                    kafka.nodeId(),
-                    ApiKeys.FIND_COORDINATOR,
-                    FIND_COORDINATOR,
-                    request,
-                    FindCoordinatorResponseData.class,
-                    TIMEOUT);
+            var response = kafka.send(Call.of(request), TIMEOUT);
             var found = response.coordinators().getFirst();
             var code = Errors.forCode(found.errorCode());
             if (code == Errors.NONE) return found.nodeId();
@@ -163,10 +135,7 @@ public final class CoordinatorRequests {
                                 .toList());
         var response = send(
                 kafka,
-                ApiKeys.OFFSET_FETCH,
-                OFFSET_FETCH,
-                new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable),
-                OffsetFetchResponseData.class,
+                Call.of(new OffsetFetchRequestData().setGroups(List.of(wanted)).setRequireStable(isStable)),
                 CoordinatorRequests::codeOf);
         var code = codeOf(response);
         if (code != Errors.NONE) throw refusal(code, Optional.empty());
@@ -210,14 +179,11 @@ public final class CoordinatorRequests {
                         .setCommittedMetadata(offset.metadata())));
         var response = send(
                 kafka,
-                ApiKeys.OFFSET_COMMIT,
-                OFFSET_COMMIT,
-                new OffsetCommitRequestData()
+                Call.of(new OffsetCommitRequestData()
                         .setGroupId(name)
                         .setMemberId(member)
                         .setGenerationIdOrMemberEpoch(epoch)
-                        .setTopics(List.of(requested)),
-                OffsetCommitResponseData.class,
+                        .setTopics(List.of(requested))),
                 each -> resultsOf(each).values().stream()
                         .filter(code -> code != Errors.NONE)
                         .findFirst()
@@ -237,8 +203,7 @@ public final class CoordinatorRequests {
         Function<DeleteGroupsResponseData, Errors> codeOf =
                 response -> Errors.forCode(response.results().iterator().next().errorCode());
         var request = new DeleteGroupsRequestData().setGroupsNames(List.of(name));
-        return codeOf.apply(
-                send(kafka, ApiKeys.DELETE_GROUPS, DELETE_GROUPS, request, DeleteGroupsResponseData.class, codeOf));
+        return codeOf.apply(send(kafka, Call.of(request), codeOf));
     }
 
     /// The name of the group, or the transactional id.

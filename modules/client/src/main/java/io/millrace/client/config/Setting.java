@@ -1,6 +1,6 @@
-package io.millrace.client.cluster;
+package io.millrace.client.config;
 
-import io.millrace.client.KafkaSession;
+import io.millrace.client.Call;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.config.ConfigSource;
@@ -15,16 +15,13 @@ import java.util.Optional;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,19 +37,18 @@ public record Setting(String name, @Nullable String value, String source, String
     /// The source of a group's own settings.
     public static final String GROUP = "group";
 
-    private static final int DESCRIBE_CONFIGS = 4;
-    private static final int INCREMENTAL_ALTER_CONFIGS = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
 
     /// The settings of a topic by name; empty if the client may not see them.
-    public static Optional<List<Setting>> ofTopic(KafkaSession kafka, String topic)
+    public static Optional<List<Setting>> ofTopic(RequestSender kafka, String topic)
             throws IOException, InterruptedException {
         return describe(kafka, kafka.nodeId(), ConfigResource.Kind.TOPIC, topic, TIMEOUT);
     }
 
     /// The settings of a node; empty if the client may not see them.
-    static Optional<List<Setting>> ofNode(KafkaSession kafka, int node) throws IOException, InterruptedException {
+    public static Optional<List<Setting>> ofNode(RequestSender kafka, int node)
+            throws IOException, InterruptedException {
         return describe(kafka, node, ConfigResource.Kind.BROKER, Integer.toString(node), NodeRequests.TIMEOUT);
     }
 
@@ -71,15 +67,7 @@ public record Setting(String name, @Nullable String value, String source, String
                 .setResources(List.of(new DescribeConfigsResource()
                         .setResourceType((byte) kind.code())
                         .setResourceName(name)));
-        var result = kafka.send(
-                        node,
-                        ApiKeys.DESCRIBE_CONFIGS,
-                        DESCRIBE_CONFIGS,
-                        request,
-                        DescribeConfigsResponseData.class,
-                        timeout)
-                .results()
-                .getFirst();
+        var result = kafka.send(node, Call.of(request), timeout).results().getFirst();
         if (result.errorCode() != Errors.NONE.code()) return Optional.empty();
         return Optional.of(result.configs().stream()
                 .map(Setting::of)
@@ -98,7 +86,7 @@ public record Setting(String name, @Nullable String value, String source, String
 
     /// What [#alter] would answer. Changes nothing.
     public static AlterConfigsResourceResponse validate(
-            RequestSender kafka, ConfigResource.Kind kind, String name, Map<String, String> config)
+            RequestSender kafka, ConfigResource.Kind kind, String name, Map<String, ? extends @Nullable String> config)
             throws IOException, InterruptedException {
         return change(kafka, kind, name, config, true);
     }
@@ -125,15 +113,7 @@ public record Setting(String name, @Nullable String value, String source, String
                         new AlterConfigsResourceCollection(List.of(resource).iterator()));
         // a node changes only its own settings
         int node = kind == ConfigResource.Kind.BROKER ? Integer.parseInt(name) : kafka.nodeId();
-        return kafka.send(
-                        node,
-                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                        INCREMENTAL_ALTER_CONFIGS,
-                        request,
-                        IncrementalAlterConfigsResponseData.class,
-                        CHANGE_TIMEOUT)
-                .responses()
-                .getFirst();
+        return kafka.send(node, Call.of(request), CHANGE_TIMEOUT).responses().getFirst();
     }
 
     private static Setting of(DescribeConfigsResourceResult entry) {

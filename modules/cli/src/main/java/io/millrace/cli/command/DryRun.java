@@ -1,0 +1,41 @@
+package io.millrace.cli.command;
+
+import io.millrace.client.FieldNames;
+import io.millrace.client.plan.Plan;
+import picocli.CommandLine.Option;
+
+/// The option `--dry-run` of a command that runs a [Plan].
+public final class DryRun {
+
+    @Option(names = "--dry-run", description = "Check and print the steps, and change nothing.")
+    private boolean isSet;
+
+    public boolean isSet() {
+        return isSet;
+    }
+
+    /// Runs the plan, and returns true; in a dry run checks and prints it, and returns false.
+    public boolean run(AdminCommand command, Plan plan) throws Exception {
+        if (!check(command, plan)) return false;
+        plan.runChecked(command.kafka());
+        return true;
+    }
+
+    /// The same for a plan that cannot be undone. The user is asked only if the plan passes its check.
+    public boolean run(AdminCommand command, Plan plan, Confirmation confirmation, String question) throws Exception {
+        if (!check(command, plan)) return false;
+        confirmation.require(command.context(), question);
+        plan.runChecked(command.kafka());
+        return true;
+    }
+
+    private boolean check(AdminCommand command, Plan plan) throws Exception {
+        plan.check(command.kafka());
+        plan.warnings().forEach(warning -> command.noteWithCommand("warning: " + warning));
+        if (!isSet) return true;
+        if (command.json) command.print(plan.toJson(FieldNames.CAMEL_CASE));
+        else if (plan.steps().isEmpty()) command.out().println("nothing to change");
+        else plan.descriptions().forEach(step -> command.out().println("would " + step));
+        return false;
+    }
+}

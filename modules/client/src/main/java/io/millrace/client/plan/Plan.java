@@ -1,0 +1,73 @@
+package io.millrace.client.plan;
+
+import io.millrace.client.FieldNames;
+import io.millrace.client.RequestSender;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The changes that an administrative operation makes. A dry run checks and prints the plan that a real run executes.
+///
+/// The order of the steps is safe to interrupt: after any step no record is at risk, and the same operation plans
+/// the remaining steps.
+///
+/// @param steps    empty if the cluster is as wanted
+/// @param warnings what the user should know, as parts of sentences
+public record Plan(List<Step> steps, List<String> warnings) {
+
+    public Plan {
+        steps = List.copyOf(steps);
+        warnings = List.copyOf(warnings);
+    }
+
+    public static Plan of(Step... steps) {
+        return of(List.of(steps));
+    }
+
+    public static Plan of(List<? extends Step> steps) {
+        return new Plan(List.copyOf(steps), List.of());
+    }
+
+    /// Checks the whole plan, and then makes its changes.
+    public void run(RequestSender kafka) throws IOException, InterruptedException {
+        check(kafka);
+        runChecked(kafka);
+    }
+
+    /// Makes the changes of a plan that has passed [#check].
+    public void runChecked(RequestSender kafka) throws IOException, InterruptedException {
+        for (var step : steps) step.run(kafka);
+    }
+
+    /// Changes nothing.
+    ///
+    /// @throws ClientException if the user lacks a permission, or the cluster would refuse a step
+    public void check(RequestSender kafka) throws IOException, InterruptedException {
+        PermissionCheck.require(
+                kafka,
+                steps.stream().flatMap(step -> step.permissions().stream()).toList());
+        for (var step : steps) step.validate(kafka);
+    }
+
+    /// This plan, followed by another plan.
+    public Plan then(Plan next) {
+        return new Plan(
+                Stream.concat(steps.stream(), next.steps.stream()).toList(),
+                Stream.concat(warnings.stream(), next.warnings.stream()).toList());
+    }
+
+    public List<String> descriptions() {
+        return steps.stream().flatMap(step -> step.description().lines()).toList();
+    }
+
+    /// The JSON of a dry run.
+    public Map<String, @Nullable Object> toJson(FieldNames names) {
+        return names.object()
+                .put("dry_run", true)
+                .put("steps", descriptions())
+                .put("warnings", warnings)
+                .values();
+    }
+}

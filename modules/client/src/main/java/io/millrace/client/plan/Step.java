@@ -1,0 +1,23 @@
+package io.millrace.client.plan;
+
+import io.millrace.client.RequestSender;
+import java.io.IOException;
+import java.util.List;
+
+/// One change of a [Plan], as a value.
+public interface Step {
+
+    /// What the step does, with a line for each object: `delete topic orders`. It has no secrets.
+    String description();
+
+    /// The permissions that the step needs, except those that [#validate] checks.
+    default List<Permission> permissions() {
+        return List.of();
+    }
+
+    /// Asks the cluster whether it would accept the change. No step of the plan has run yet.
+    default void validate(RequestSender kafka) throws IOException, InterruptedException {}
+
+    /// Makes the change.
+    void run(RequestSender kafka) throws IOException, InterruptedException;
+}

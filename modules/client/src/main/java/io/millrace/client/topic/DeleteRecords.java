@@ -1,0 +1,76 @@
+package io.millrace.client.topic;
+
+import io.millrace.client.Call;
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.Step;
+import io.millrace.model.access.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.message.DeleteRecordsRequestData;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
+import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Deletes the oldest records of a topic.
+///
+/// @param before the first offset that each partition keeps
+public record DeleteRecords(String topic, Map<Integer, Long> before) implements Step {
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    @Override
+    public String description() {
+        return "delete the records of topic %s before these offsets, by partition: %s"
+                .formatted(topic, new TreeMap<>(before));
+    }
+
+    @Override
+    public List<Permission> permissions() {
+        return List.of(Permission.onTopic(Operation.DELETE, topic));
+    }
+
+    @Override
+    public void run(RequestSender kafka) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + kafka.timeout().toNanos();
+        while (true) {
+            try {
+                delete(kafka);
+                return;
+            } catch (ClientException e) {
+                if (!e.failure().isTemporary() || System.nanoTime() - deadlineNs >= 0) throw e;
+            }
+            Thread.sleep(RETRY_DELAY);
+        }
+    }
+
+    private void delete(RequestSender kafka) throws IOException, InterruptedException {
+        var byLeader = new TreeMap<Integer, DeleteRecordsTopic>();
+        for (var partition : TopicMetadata.require(kafka, topic).partitions()) {
+            var offset = before.get(partition.partitionIndex());
+            if (offset == null) continue;
+            if (partition.leaderId() < 0) check(Errors.LEADER_NOT_AVAILABLE.code(), partition.partitionIndex());
+            byLeader.computeIfAbsent(partition.leaderId(), _ -> new DeleteRecordsTopic().setName(topic))
+                    .partitions()
+                    .add(new DeleteRecordsPartition()
+                            .setPartitionIndex(partition.partitionIndex())
+                            .setOffset(offset));
+        }
+        for (var leader : byLeader.entrySet()) {
+            var request = new DeleteRecordsRequestData()
+                    .setTimeoutMs(kafka.timeoutMs())
+                    .setTopics(List.of(leader.getValue()));
+            for (var result : kafka.send(leader.getKey(), Call.of(request), kafka.timeout())
+                    .topics())
+                for (var partition : result.partitions()) check(partition.errorCode(), partition.partitionIndex());
+        }
+    }
+
+    private void check(short code, int partition) throws ClientException {
+        ClientException.check(code, null, "partition %d of %s".formatted(partition, topic));
+    }
+}
