@@ -31,7 +31,7 @@ public record GroupListing(SortedMap<String, String> types, List<Integer> silent
         var silent = new ArrayList<Integer>();
         for (var node : nodes) {
             try {
-                var response = kafka.send(Call.of(new ListGroupsRequestData()), TIMEOUT);
+                var response = kafka.send(node.nodeId(), Call.of(new ListGroupsRequestData()), TIMEOUT);
                 if (response.errorCode() != Errors.NONE.code()) silent.add(node.nodeId());
                 for (var group : response.groups())
                     types.put(group.groupId(), group.groupType().toLowerCase(Locale.ROOT));

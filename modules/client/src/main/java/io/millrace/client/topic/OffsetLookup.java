@@ -1,7 +1,6 @@
 package io.millrace.client.topic;
 
 import io.millrace.client.Call;
-import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
@@ -41,27 +40,27 @@ public final class OffsetLookup {
     ///
     /// @param timestamp in milliseconds, or [#EARLIEST] or [#LATEST]
     public static Map<Integer, Long> find(
-            KafkaSession kafka, String topic, Collection<Integer> partitions, long timestamp)
+            RequestSender kafka, String topic, Collection<Integer> partitions, long timestamp)
             throws IOException, InterruptedException {
         return find(kafka, topic, partitions, timestamp, IsolationLevel.READ_COMMITTED, false);
     }
 
     /// The same without the partitions that have no leader, or one that does not respond.
     public static Map<Integer, Long> findReachable(
-            KafkaSession kafka, String topic, Collection<Integer> partitions, long timestamp)
+            RequestSender kafka, String topic, Collection<Integer> partitions, long timestamp)
             throws IOException, InterruptedException {
         return find(kafka, topic, partitions, timestamp, IsolationLevel.READ_COMMITTED, true);
     }
 
     /// The end of each partition. With `READ_UNCOMMITTED`, it is after the messages of open transactions.
     public static Map<Integer, Long> ends(
-            KafkaSession kafka, String topic, Collection<Integer> partitions, IsolationLevel isolation)
+            RequestSender kafka, String topic, Collection<Integer> partitions, IsolationLevel isolation)
             throws IOException, InterruptedException {
         return find(kafka, topic, partitions, LATEST, isolation, false);
     }
 
     private static Map<Integer, Long> find(
-            KafkaSession kafka,
+            RequestSender kafka,
             String topic,
             Collection<Integer> partitions,
             long timestamp,
@@ -94,8 +93,7 @@ public final class OffsetLookup {
                 }
             }
             if (missing.isEmpty()) break;
-            boolean isTemporary =
-                    isTemporary(code) && kafka.image().readableTopic(topic).isPresent();
+            boolean isTemporary = isTemporary(code) && PartitionLeaders.exists(kafka, topic);
             boolean isOver = System.nanoTime() - deadlineNs >= 0;
             if (isTemporary && isOver && mayLeaveOut) break;
             if (!isTemporary || isOver)
@@ -113,7 +111,7 @@ public final class OffsetLookup {
     }
 
     /// The same for the partitions whose leaders respond at once. The others are left out.
-    public static Map<Integer, Long> findAvailable(KafkaSession kafka, MetadataResponseTopic topic, long timestamp)
+    public static Map<Integer, Long> findAvailable(RequestSender kafka, MetadataResponseTopic topic, long timestamp)
             throws InterruptedException {
         var byLeader = topic.partitions().stream()
                 .filter(partition -> partition.leaderId() >= 0)
@@ -125,14 +123,14 @@ public final class OffsetLookup {
 
     /// The ends including open transactions, up to which a consumer may have read. Partitions whose leaders do not
     /// respond at once are left out.
-    public static Map<Integer, Long> highWatermarks(KafkaSession kafka, String topic, Collection<Integer> partitions)
-            throws InterruptedException {
+    public static Map<Integer, Long> highWatermarks(RequestSender kafka, String topic, Collection<Integer> partitions)
+            throws IOException, InterruptedException {
         var byLeader = PartitionLeaders.group(kafka, topic, partitions);
         return findAvailable(kafka, topic, byLeader, LATEST, IsolationLevel.READ_UNCOMMITTED);
     }
 
     private static Map<Integer, Long> findAvailable(
-            KafkaSession kafka,
+            RequestSender kafka,
             String topic,
             Map<Integer, List<Integer>> byLeader,
             long timestamp,

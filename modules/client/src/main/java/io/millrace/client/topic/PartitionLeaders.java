@@ -3,6 +3,7 @@ package io.millrace.client.topic;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Which nodes to ask for the partitions of a topic.
@@ -32,6 +34,23 @@ public final class PartitionLeaders {
         return byLeader;
     }
 
+    /// The same for any client. Outside a node, that takes a request.
+    public static Map<Integer, List<Integer>> group(RequestSender kafka, String topic, Collection<Integer> partitions)
+            throws IOException, InterruptedException {
+        if (kafka instanceof KafkaSession session) return group(session, topic, partitions);
+        return TopicMetadata.find(kafka, topic, false).partitions().stream()
+                .filter(each -> each.leaderId() >= 0 && partitions.contains(each.partitionIndex()))
+                .collect(Collectors.groupingBy(
+                        each -> each.leaderId(),
+                        Collectors.mapping(each -> each.partitionIndex(), Collectors.toList())));
+    }
+
+    static boolean exists(RequestSender kafka, String topic) throws IOException, InterruptedException {
+        return kafka instanceof KafkaSession session
+                ? session.image().readableTopic(topic).isPresent()
+                : !TopicMetadata.require(kafka, topic).partitions().isEmpty();
+    }
+
     /// The topic.
     ///
     /// @throws ClientException when there is none, or the client may not know of it
@@ -51,7 +70,7 @@ public final class PartitionLeaders {
     }
 
     /// Why the client cannot use what the metadata does not have. A client without rights is not told that.
-    public static ClientException missing(KafkaSession kafka, String topic, String what)
+    public static ClientException missing(RequestSender kafka, String topic, String what)
             throws IOException, InterruptedException {
         var code = Errors.forCode(TopicMetadata.find(kafka, topic, false).errorCode());
         return TopicMetadata.refusal(

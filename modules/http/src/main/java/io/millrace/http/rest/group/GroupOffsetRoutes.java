@@ -123,7 +123,7 @@ public final class GroupOffsetRoutes {
 
     /// From an offset after the end, the group could not read on.
     private static void requireWritten(KafkaSession kafka, OffsetsToCommit wanted)
-            throws Problem, InterruptedException {
+            throws Problem, IOException, InterruptedException {
         var partitions = wanted.partitions().stream().map(Partition::partition).toList();
         var ends = OffsetLookup.highWatermarks(kafka, wanted.topic(), partitions);
         for (var partition : wanted.partitions()) {
