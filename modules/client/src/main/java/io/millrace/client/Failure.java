@@ -20,7 +20,7 @@ public sealed interface Failure {
                         && code != Errors.THROTTLING_QUOTA_EXCEEDED;
             case TooManyWaiting _, TooManyKeys _, TooManyMembers _, NoMemory _, Stopping _ -> true;
             case NoSuchQueue _, Conflict _, OutOfRange _ -> false;
-            case NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
+            case NoSuchUser _, NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
             case NoSuchPartition _,
                     OffsetAfterEnd _,
                     OtherKindOfGroup _,
@@ -97,6 +97,14 @@ public sealed interface Failure {
     ///
     /// @param advice what the user can do
     record Conflict(String detail, String advice) implements Failure {}
+
+    /// No user with a password has the name.
+    record NoSuchUser(String user) implements Failure {
+        @Override
+        public String detail() {
+            return "there is no user " + user;
+        }
+    }
 
     /// The cluster does not allow a value.
     ///

@@ -1,7 +1,5 @@
 package io.millrace.client;
 
-import io.millrace.metadata.image.Node;
-import io.millrace.metadata.image.NodeState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -11,6 +9,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,10 +30,10 @@ public final class NodeRequests {
     }
 
     /// The ids of the nodes that clients can ask.
-    public static List<Integer> unfencedNodes(KafkaSession kafka) {
-        return kafka.image().nodes().stream()
-                .filter(node -> node.state() != NodeState.FENCED)
-                .map(Node::id)
+    public static List<Integer> unfencedNodes(RequestSender kafka) throws IOException, InterruptedException {
+        return kafka.send(Call.of(new MetadataRequestData().setTopics(List.of()))).brokers().stream()
+                .map(MetadataResponseBroker::nodeId)
+                .sorted()
                 .toList();
     }
 

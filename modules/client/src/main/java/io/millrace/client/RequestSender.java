@@ -25,6 +25,11 @@ public interface RequestSender {
         return "User:USER";
     }
 
+    /// The SASL mechanism with which the client logs in, if it does.
+    default String saslMechanism() {
+        return "PLAIN";
+    }
+
     /// Sends a request to a node, and waits for the response. With acks=0 the response is empty.
     ///
     /// @throws UnansweredException when there is no response in time; the request may have been carried out

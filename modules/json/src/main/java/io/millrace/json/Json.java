@@ -1,6 +1,7 @@
 package io.millrace.json;
 
 import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,6 +88,7 @@ public final class Json {
             case Short number -> generator.writeNumber(number);
             case Long number -> generator.writeNumber(number);
             case Double number -> generator.writeNumber(number);
+            case BigDecimal number -> generator.writeNumber(number);
             case Map<?, ?> object -> {
                 generator.writeStartObject();
                 object.forEach((name, value) -> {

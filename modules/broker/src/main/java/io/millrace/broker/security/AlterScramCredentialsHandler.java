@@ -98,6 +98,9 @@ public final class AlterScramCredentialsHandler
         for (var deletion : request.deletions()) changes.add(deletion.name(), deletion.mechanism(), null);
         for (var upsertion : request.upsertions()) changes.add(upsertion.name(), upsertion.mechanism(), upsertion);
         if (!LastAdministratorField.isIn(request)) refuseLastAdministrator(context.image(), changes);
+        LastAdministratorField.userInQuestion(request)
+                .filter(user -> lastAdministrator.isUser(context.image(), user))
+                .ifPresent(user -> refuseAsLast(user, changes));
         var refused = List.copyOf(changes.refused.values());
         if (changes.valid.isEmpty()) return Promise.completed(response(context, refused));
         var command = new AlterScramCredentials(List.copyOf(changes.valid.values()));
@@ -125,7 +128,10 @@ public final class AlterScramCredentialsHandler
             if (lastAdministrator.isAmong(image, new HashSet<>(deleted.subList(0, middle)))) many = middle;
             else few = middle;
         }
-        var last = deleted.get(many - 1).name();
+        refuseAsLast(deleted.get(many - 1).name(), changes);
+    }
+
+    private static void refuseAsLast(String last, Changes changes) {
         changes.valid.remove(last);
         changes.refuse(
                 last,

@@ -46,6 +46,13 @@ public final class LastAdministratorCheck {
         return hasAdministrator(image, acls, names(image, all)) && !hasAdministrator(image, acls, names(image, others));
     }
 
+    /// Whether this user is the only administrator.
+    boolean isUser(ClusterImage image, String user) {
+        var passwords = new HashSet<>(image.accessControl().scramCredentials().keySet());
+        passwords.removeIf(password -> !password.name().equals(user));
+        return isAmong(image, passwords);
+    }
+
     /// Whether there are administrators only because of ACLs that one of the filters selects.
     boolean isAllowedBy(ClusterImage image, List<AclFilter> filters) {
         var all = image.accessControl().acls().ofType(ResourceType.CLUSTER);

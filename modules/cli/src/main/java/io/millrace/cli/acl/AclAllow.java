@@ -2,6 +2,8 @@ package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.DryRun;
+import io.millrace.client.security.Acls;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import java.util.List;
@@ -31,6 +33,9 @@ final class AclAllow extends AdminCommand {
 
     private List<Acl> acls = List.of();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
         acls = arguments.acls(Permission.ALLOW);
@@ -38,6 +43,6 @@ final class AclAllow extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        return AclCreation.run(this, admin, acls, arguments.removalCommand(), false);
+        return AclCreation.run(this, admin, dryRun, new Acls.Create(acls, false), arguments.removalCommand());
     }
 }

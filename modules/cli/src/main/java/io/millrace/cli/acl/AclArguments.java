@@ -7,6 +7,8 @@ import static io.millrace.model.access.ResourceType.TRANSACTIONAL_ID;
 import static io.millrace.model.access.ResourceType.USER;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.client.security.Acls;
+import io.millrace.client.security.TenantRights;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import io.millrace.model.access.MissingRight;
@@ -17,12 +19,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The arguments that say who may do what: a user, a right or a role, and a resource.
-final class AclArguments {
+public final class AclArguments {
 
     /// Rights that belong together.
     private static final List<String> ROLES = List.of("producer", "consumer", "streams", "tenant", "administrator");
@@ -74,7 +77,7 @@ final class AclArguments {
             case "tenant" -> {
                 if (resource.size() != 1)
                     throw CommandException.usage("name one prefix, such as: millrace acl allow acme-app tenant acme.");
-                for (var acl : TenantRights.acls(user, TenantRights.parsePrefix(resource.getFirst())))
+                for (var acl : TenantRights.acls(user, parsePrefix(resource.getFirst())))
                     add(acls, permission, acl.operation(), acl.resources());
             }
             case "administrator" -> {
@@ -110,8 +113,21 @@ final class AclArguments {
         add(acls, permission, Operation.ALL, ResourcePattern.startingWith(TRANSACTIONAL_ID, application + "-"));
     }
 
+    /// @param text the prefix; a `*` at the end is left out, because other commands write `acme.*`
+    public static String parsePrefix(String text) throws CommandException {
+        var prefix = text.endsWith("*") ? text.substring(0, text.length() - 1) : text;
+        if (prefix.isEmpty()) throw CommandException.usage("the prefix is empty; use one such as acme.");
+        if (!Topic.isValid(prefix + "x"))
+            throw CommandException.usage(
+                    "no topic name can begin with '%s': use letters, digits, '.', '_' and '-'".formatted(prefix));
+        if (prefix.equals("_") || prefix.startsWith("__"))
+            throw CommandException.usage("'%s' is also the beginning of the cluster's own topics, such as %s"
+                    .formatted(prefix, Topic.GROUP_METADATA_TOPIC_NAME));
+        return prefix;
+    }
+
     private void add(List<Acl> acls, Permission permission, Operation operation, ResourcePattern resources) {
-        acls.add(new Acl(resources, AclBindings.principal(user), host, operation, permission));
+        acls.add(new Acl(resources, Acls.principal(user), host, operation, permission));
     }
 
     private ResourcePattern requiredPattern(String example) throws CommandException {
@@ -123,19 +139,19 @@ final class AclArguments {
         if (words.equals(List.of("cluster"))) return pattern(CLUSTER, "*");
         if (words.size() != 2) throw CommandException.usage("name a type and one resource, " + example);
         for (var type : ResourceType.values())
-            if (AclBindings.nameOf(type).equals(words.getFirst())) return pattern(type, words.getLast());
+            if (AclFormat.nameOf(type).equals(words.getFirst())) return pattern(type, words.getLast());
         throw CommandException.usage("there is no type %s; use one of %s"
                 .formatted(
                         words.getFirst(),
                         Arrays.stream(ResourceType.values())
-                                .map(AclBindings::nameOf)
+                                .map(AclFormat::nameOf)
                                 .collect(Collectors.joining(", "))));
     }
 
     private static ResourcePattern pattern(ResourceType type, String name) {
         if (type == CLUSTER) return ResourcePattern.of(type, ResourceType.CLUSTER_NAME);
         // the names of users have their type in ACLs, as in Kafka
-        if (type == USER && !name.equals("*")) return ResourcePattern.of(type, AclBindings.principal(name));
+        if (type == USER && !name.equals("*")) return ResourcePattern.of(type, Acls.principal(name));
         boolean isPrefix = name.length() > 1 && name.endsWith("*");
         return isPrefix
                 ? ResourcePattern.startingWith(type, name.substring(0, name.length() - 1))
@@ -143,14 +159,11 @@ final class AclArguments {
     }
 
     static Operation operation(String name) throws CommandException {
-        for (var operation : Operation.values())
-            if (AclBindings.nameOf(operation).equals(name)) return operation;
+        for (var operation : Operation.values()) if (AclFormat.nameOf(operation).equals(name)) return operation;
         throw CommandException.usage("there is no right %s; use a role (%s) or one of %s"
                 .formatted(
                         name,
                         String.join(", ", ROLES),
-                        Arrays.stream(Operation.values())
-                                .map(AclBindings::nameOf)
-                                .collect(Collectors.joining(", "))));
+                        Arrays.stream(Operation.values()).map(AclFormat::nameOf).collect(Collectors.joining(", "))));
     }
 }

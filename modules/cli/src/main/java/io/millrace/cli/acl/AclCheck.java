@@ -3,9 +3,10 @@ package io.millrace.cli.acl;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeRequest;
 import io.millrace.cli.query.ClusterFeatures;
 import io.millrace.cli.query.NodeAccessSettings;
+import io.millrace.client.Call;
+import io.millrace.client.security.Acls;
 import io.millrace.config.AccessSettings;
 import io.millrace.json.Json;
 import io.millrace.model.access.AccessDecision;
@@ -25,8 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.requests.DescribeAclsRequest;
-import org.apache.kafka.common.requests.DescribeAclsResponse;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -58,8 +58,6 @@ final class AclCheck extends AdminCommand {
 
     @Option(names = "--host", paramLabel = "ADDRESS", description = "The address from which the user connects.")
     private String host = "";
-
-    private static final short DESCRIBE_ACLS = 3;
 
     private Operation operation = Operation.ALL;
     private @Nullable ResourcePattern resources;
@@ -96,12 +94,10 @@ final class AclCheck extends AdminCommand {
             return ExitCode.OK;
         }
         if (rules == null) throw new IllegalStateException("the cluster has no nodes");
-        var client = new Client(AclBindings.principal(user), host);
-        var byAcls =
-                rules.decide(AclSet.of(AclBindings.read(admin)), client, operation, checked.type(), checked.name());
-        var decision = derived(admin, client, checked)
-                .<AccessDecision>map(found -> found)
-                .orElse(byAcls);
+        var client = new Client(Acls.principal(user), host);
+        var byAcls = rules.decide(AclSet.of(Acls.read(kafka())), client, operation, checked.type(), checked.name());
+        var decision =
+                derived(client, checked).<AccessDecision>map(found -> found).orElse(byAcls);
         report(decision.isAllowed(), reason(decision), decision instanceof ByAcl(var acl) ? acl : null);
         var asked = new Acl(checked, client.principal(), client.host(), operation, Acl.Permission.ALLOW);
         if (!decision.isAllowed())
@@ -109,21 +105,19 @@ final class AclCheck extends AdminCommand {
         return decision.isAllowed() ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    private Optional<Derived> derived(Admin admin, Client client, ResourcePattern checked) throws Exception {
-        var filter = AclBindings.of(
-                        new Acl(checked, client.principal(), client.host(), operation, Acl.Permission.ALLOW))
-                .toFilter();
-        var request = new DescribeAclsRequest.Builder(filter).build(DESCRIBE_ACLS);
-        AccessQuestionField.add(request.data());
-        var response = (DescribeAclsResponse) NodeRequest.sendToAny(admin, request, connectionOptions.timeout());
-        response.error().error().maybeThrow();
-        return AccessQuestionField.read(response.data());
+    private Optional<Derived> derived(Client client, ResourcePattern checked) throws Exception {
+        var request =
+                Acls.filterFor(new Acl(checked, client.principal(), client.host(), operation, Acl.Permission.ALLOW));
+        AccessQuestionField.add(request);
+        var response = kafka().send(Call.of(request));
+        Errors.forCode(response.errorCode()).maybeThrow();
+        return AccessQuestionField.read(response);
     }
 
     private void report(boolean isAllowed, String reason, @Nullable Acl acl) {
         if (json) {
             print(Json.object(
-                    "allowed", isAllowed, "reason", reason, "acl", acl == null ? null : AclBindings.toJson(acl)));
+                    "allowed", isAllowed, "reason", reason, "acl", acl == null ? null : AclFormat.toJson(acl)));
             return;
         }
         out().println("%s: %s".formatted(isAllowed ? "allowed" : "not allowed", reason));

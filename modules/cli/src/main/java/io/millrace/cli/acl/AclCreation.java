@@ -1,10 +1,12 @@
 package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.LastAdministratorOption;
 import io.millrace.cli.query.NodeAccessSettings;
 import io.millrace.cli.query.UnknownNames;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.security.Acls;
 import io.millrace.config.AccessSettings;
 import io.millrace.config.ConfigValues;
 import io.millrace.json.Json;
@@ -17,10 +19,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.CreateAclsRequest;
-import org.apache.kafka.common.requests.CreateAclsResponse;
 
 /// Adds the ACLs of `acl allow` and `acl deny`.
 final class AclCreation {
@@ -29,15 +27,11 @@ final class AclCreation {
 
     private AclCreation() {}
 
-    /// @param undo        the command that removes the ACLs
-    /// @param isConfirmed whether the ACLs may deny the last administrator its rights
-    static int run(AdminCommand command, Admin admin, List<Acl> acls, String undo, boolean isConfirmed)
+    /// @param undo the command that removes the ACLs
+    static int run(AdminCommand command, Admin admin, DryRun dryRun, Acls.Create creation, String undo)
             throws Exception {
-        if (isConfirmed) createConfirmed(admin, acls);
-        else
-            AdminCommand.await(
-                    admin.createAcls(acls.stream().map(AclBindings::of).toList())
-                            .all());
+        if (!dryRun.run(command, Plan.of(creation))) return ExitCode.OK;
+        var acls = creation.acls();
         var warnings = new ArrayList<>(unknownNames(admin, acls, undo));
         try {
             var warning = warning(NodeAccessSettings.read(admin));
@@ -46,24 +40,11 @@ final class AclCreation {
             // who may add ACLs need not have the right to read settings; the ACLs are added
         }
         if (command.json)
-            command.print(Json.object(
-                    "created", acls.stream().map(AclBindings::toJson).toList(), "warnings", warnings));
+            command.print(
+                    Json.object("created", acls.stream().map(AclFormat::toJson).toList(), "warnings", warnings));
         else acls.forEach(acl -> command.out().println(acl.toString()));
         warnings.forEach(warning -> command.noteWithCommand("warning: " + warning));
         return ExitCode.OK;
-    }
-
-    private static void createConfirmed(Admin admin, List<Acl> acls) throws Exception {
-        var request = new CreateAclsRequest.Builder(new CreateAclsRequestData()
-                        .setCreations(acls.stream()
-                                .map(acl -> CreateAclsRequest.aclCreation(AclBindings.of(acl)))
-                                .toList()))
-                .build();
-        var response = (CreateAclsResponse) LastAdministratorOption.send(admin, request);
-        for (var result : response.results()) {
-            var code = Errors.forCode(result.errorCode());
-            if (code != Errors.NONE) throw code.exception(result.errorMessage());
-        }
     }
 
     /// Warnings about users, topics and groups that do not exist.

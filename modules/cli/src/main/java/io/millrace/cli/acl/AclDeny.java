@@ -2,7 +2,9 @@ package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.query.LastAdministratorOption;
+import io.millrace.client.security.Acls;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import java.util.List;
@@ -25,6 +27,9 @@ final class AclDeny extends AdminCommand {
 
     private List<Acl> acls = List.of();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
         acls = arguments.acls(Permission.DENY);
@@ -32,6 +37,11 @@ final class AclDeny extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        return AclCreation.run(this, admin, acls, arguments.removalCommand(), lastAdministrator.isConfirmed());
+        return AclCreation.run(
+                this,
+                admin,
+                dryRun,
+                new Acls.Create(acls, lastAdministrator.isConfirmed()),
+                arguments.removalCommand());
     }
 }

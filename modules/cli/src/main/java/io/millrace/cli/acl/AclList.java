@@ -3,6 +3,7 @@ package io.millrace.cli.acl;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
+import io.millrace.client.security.Acls;
 import io.millrace.json.Json;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourceType;
@@ -32,9 +33,9 @@ final class AclList extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var acls = AclBindings.read(admin).stream().filter(this::isWanted).toList();
+        var acls = Acls.read(kafka()).stream().filter(this::isWanted).toList();
         if (json) {
-            print(Json.object("acls", acls.stream().map(AclBindings::toJson).toList()));
+            print(Json.object("acls", acls.stream().map(AclFormat::toJson).toList()));
             return ExitCode.OK;
         }
         if (acls.isEmpty()) {
@@ -45,10 +46,10 @@ final class AclList extends AdminCommand {
         for (var acl : acls)
             table.addRow(
                     acl.principal(),
-                    AclBindings.nameOf(acl.permission()),
-                    AclBindings.nameOf(acl.operation()),
-                    AclBindings.nameOf(acl.resources().type()),
-                    AclBindings.nameOf(acl.resources()),
+                    AclFormat.nameOf(acl.permission()),
+                    AclFormat.nameOf(acl.operation()),
+                    AclFormat.nameOf(acl.resources().type()),
+                    AclFormat.nameOf(acl.resources()),
                     acl.host());
         print(table);
         return ExitCode.OK;
@@ -56,7 +57,7 @@ final class AclList extends AdminCommand {
 
     private boolean isWanted(Acl acl) {
         if (user != null
-                && !acl.principal().equals(AclBindings.principal(user))
+                && !acl.principal().equals(Acls.principal(user))
                 && !acl.principal().equals(Acl.ANYONE)) return false;
         if (topic != null && !acl.resources().matches(ResourceType.TOPIC, topic)) return false;
         return group == null || acl.resources().matches(ResourceType.GROUP, group);

@@ -3,19 +3,17 @@ package io.millrace.cli.acl;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.LastAdministratorOption;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.security.Acls;
 import io.millrace.json.Json;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.message.DeleteAclsRequestData;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DeleteAclsRequest;
-import org.apache.kafka.common.requests.DeleteAclsResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -43,6 +41,9 @@ final class AclRemove extends AdminCommand {
 
     private final Set<Acl> named = new HashSet<>();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
         if (arguments.right == null) return;
@@ -51,36 +52,18 @@ final class AclRemove extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var principal = AclBindings.principal(arguments.user);
-        var found = AclBindings.read(admin).stream()
+        var principal = Acls.principal(arguments.user);
+        var found = Acls.read(kafka()).stream()
                 .filter(acl -> arguments.right == null ? acl.principal().equals(principal) : named.contains(acl))
                 .toList();
         if (found.isEmpty())
             throw CommandException.notFound("there is no such ACL", "see: millrace acl list --user " + arguments.user);
-        if (arguments.right == null)
+        if (arguments.right == null && !dryRun.isSet())
             confirmation.require(context(), "Remove all %d ACLs of %s?".formatted(found.size(), principal));
-        remove(admin, found);
+        if (!dryRun.run(this, Plan.of(new Acls.Delete(found, lastAdministrator.isConfirmed())))) return ExitCode.OK;
         if (json)
-            print(Json.object("removed", found.stream().map(AclBindings::toJson).toList()));
+            print(Json.object("removed", found.stream().map(AclFormat::toJson).toList()));
         else found.forEach(acl -> out().println("removed: " + acl));
         return ExitCode.OK;
-    }
-
-    private void remove(Admin admin, List<Acl> acls) throws Exception {
-        var filters = acls.stream().map(acl -> AclBindings.of(acl).toFilter()).toList();
-        if (!lastAdministrator.isConfirmed()) {
-            await(admin.deleteAcls(filters).all());
-            return;
-        }
-        var request = new DeleteAclsRequest.Builder(new DeleteAclsRequestData()
-                        .setFilters(filters.stream()
-                                .map(DeleteAclsRequest::deleteAclsFilter)
-                                .toList()))
-                .build();
-        var response = (DeleteAclsResponse) LastAdministratorOption.send(admin, request);
-        for (var result : response.filterResults()) {
-            var code = Errors.forCode(result.errorCode());
-            if (code != Errors.NONE) throw code.exception(result.errorMessage());
-        }
     }
 }

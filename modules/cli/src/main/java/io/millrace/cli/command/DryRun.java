@@ -30,7 +30,7 @@ public final class DryRun {
     }
 
     private boolean check(AdminCommand command, Plan plan) throws Exception {
-        plan.check(command.kafka());
+        plan.check(command.kafka(), isSet);
         plan.warnings().forEach(warning -> command.noteWithCommand("warning: " + warning));
         if (!isSet) return true;
         if (command.json) command.print(plan.toJson(FieldNames.CAMEL_CASE));

@@ -53,6 +53,9 @@ public final class ErrorExplanation {
             case ClientException e
             when e.failure() instanceof Failure.Refused(var code, var detail) && code != Errors.UNKNOWN_TOPIC_ID ->
                 ofCluster(code.exception(detail), rights, connectionOptions, context);
+            case ClientException e
+            when e.failure() instanceof Failure.NoSuchUser ->
+                CommandException.notFound(messageOf(e), "list the users with: millrace user list");
             case ClientException e -> ofClient(e);
             case UnansweredException e -> noResponse(e, connectionOptions, context);
             case UnknownTopicOrPartitionException e ->

@@ -68,6 +68,11 @@ public final class NodeConnections implements RequestSender, AutoCloseable {
     }
 
     @Override
+    public String saslMechanism() {
+        return config.getString(SaslConfigs.SASL_MECHANISM);
+    }
+
+    @Override
     public String user() {
         var login = config.getPassword(SaslConfigs.SASL_JAAS_CONFIG);
         return "User:"

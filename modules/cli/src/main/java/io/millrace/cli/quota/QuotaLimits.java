@@ -4,12 +4,12 @@ import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.security.Quotas;
 import io.millrace.config.SpellingSuggestion;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.errors.InvalidRequestException;
 
 /// The arguments QUOTA=LIMIT of `quota set`.
 final class QuotaLimits {
@@ -24,7 +24,7 @@ final class QuotaLimits {
             "request_percentage",
             "controller_mutation_rate",
             "connection_creation_rate",
-            DiskQuotas.DISK_BYTES);
+            Quotas.DISK_BYTES);
 
     private QuotaLimits() {}
 
@@ -64,7 +64,7 @@ final class QuotaLimits {
     /// Adds the quotas that there are to a refusal of the cluster.
     ///
     /// @param names the quotas that were to be set
-    static CommandException explain(InvalidRequestException refusal, Collection<String> names) {
+    static CommandException explain(Exception refusal, Collection<String> names) {
         var message = ErrorExplanation.messageOf(refusal);
         var problem = names.stream()
                 .filter(name -> !NAMES.contains(name) && message.endsWith(" " + name))

@@ -2,7 +2,10 @@ package io.millrace.cli.quota;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.security.Quotas;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -12,6 +15,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace quota remove [QUOTA...]`: removes quotas.
@@ -27,6 +31,9 @@ final class QuotaRemove extends AdminCommand {
     @ArgGroup(exclusive = false, multiplicity = "0..1")
     private QuotaTarget target = new QuotaTarget();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
         target.validate();
@@ -36,15 +43,15 @@ final class QuotaRemove extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         var existing = new TreeSet<String>();
-        await(admin.describeClientQuotas(target.exactFilter()).entities())
-                .values()
-                .forEach(limits -> existing.addAll(limits.keySet()));
+        Quotas.read(kafka(), target.entity()).limits().forEach((entity, limits) -> {
+            if (entity.names().size() == target.entity().names().size()) existing.addAll(limits.keySet());
+        });
         var removed = names.isEmpty() ? List.copyOf(existing) : names;
         for (var name : removed) if (!existing.contains(name)) throw notFound(target + " has no quota " + name);
         if (removed.isEmpty()) throw notFound(target + " has no quotas");
         var changes = new LinkedHashMap<String, @Nullable Double>();
         removed.forEach(name -> changes.put(name, null));
-        target.alter(admin, changes);
+        if (!dryRun.run(this, Plan.of(new Quotas.Change(target.entity(), changes)))) return ExitCode.OK;
         if (json) print(Json.object("target", target.toString(), "removed", removed));
         else removed.forEach(name -> out().println(target + ": " + name + " is removed"));
         return ExitCode.OK;

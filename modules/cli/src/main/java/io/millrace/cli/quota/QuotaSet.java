@@ -2,18 +2,20 @@ package io.millrace.cli.quota;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.ClientException;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.security.Quotas;
 import io.millrace.json.Json;
-import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.errors.InvalidRequestException;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace quota set QUOTA=LIMIT...`: sets quotas, all or none of them.
@@ -45,6 +47,9 @@ final class QuotaSet extends AdminCommand {
 
     private Map<String, Double> limits = Map.of();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
         limits = QuotaLimits.parse(arguments);
@@ -54,22 +59,15 @@ final class QuotaSet extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var changes = new LinkedHashMap<String, @Nullable Double>();
-        limits.forEach((name, limit) -> changes.put(name, limit));
         try {
-            target.alter(admin, changes);
-        } catch (InvalidRequestException e) {
-            throw QuotaLimits.explain(e, limits.keySet());
+            if (!dryRun.run(this, Plan.of(new Quotas.Change(target.entity(), limits)))) return ExitCode.OK;
+        } catch (ClientException e) {
+            throw e.is(Errors.INVALID_REQUEST) ? QuotaLimits.explain(e, limits.keySet()) : e;
         }
         var warnings = target.unknownNames(admin, limits.keySet());
         if (json) print(Json.object("target", target.toString(), "set", limits, "warnings", warnings));
-        else limits.forEach((name, limit) -> out().println(target + ": " + name + " = " + format(limit)));
+        else limits.forEach((name, limit) -> out().println(target + ": " + name + " = " + Quotas.format(limit)));
         warnings.forEach(warning -> noteWithCommand("warning: " + warning));
         return ExitCode.OK;
-    }
-
-    /// Without the fraction if there is none.
-    static String format(double limit) {
-        return new BigDecimal(Double.toString(limit)).stripTrailingZeros().toPlainString();
     }
 }

@@ -1,21 +1,17 @@
 package io.millrace.cli.quota;
 
-import io.millrace.cli.acl.TenantRights;
-import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.acl.AclArguments;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.UnknownNames;
+import io.millrace.client.security.Quotas;
 import io.millrace.model.access.MissingRight;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -48,7 +44,7 @@ final class QuotaTarget {
         requireOne("--user", user, isDefaultUser);
         requireOne("--client-id", clientId, isDefaultClientId);
         requireOne("--ip", ip, isDefaultIp);
-        if (prefix != null) prefix = TenantRights.parsePrefix(prefix);
+        if (prefix != null) prefix = AclArguments.parsePrefix(prefix);
         var names = names();
         if (names.containsKey(ClientQuotaEntity.IP) && names.size() > 1)
             throw CommandException.usage("an IP address cannot be combined with a user or client id");
@@ -96,67 +92,17 @@ final class QuotaTarget {
         if (user != null || isDefaultUser) names.put(ClientQuotaEntity.USER, user);
         if (clientId != null || isDefaultClientId) names.put(ClientQuotaEntity.CLIENT_ID, clientId);
         if (ip != null || isDefaultIp) names.put(ClientQuotaEntity.IP, ip);
-        if (prefix != null) names.put(DiskQuotas.TOPIC_PREFIX, prefix);
-        return names;
-    }
-
-    /// Finds the quotas of these entities, also in combination with others.
-    ClientQuotaFilter filter() {
-        return ClientQuotaFilter.contains(components());
-    }
-
-    /// Finds the quotas of exactly this combination.
-    ClientQuotaFilter exactFilter() {
-        return ClientQuotaFilter.containsOnly(components());
-    }
-
-    private List<ClientQuotaFilterComponent> components() {
-        var components = new ArrayList<ClientQuotaFilterComponent>();
-        names().forEach((type, name) -> components.add(
-                name == null
-                        ? ClientQuotaFilterComponent.ofDefaultEntity(type)
-                        : ClientQuotaFilterComponent.ofEntity(type, name)));
-        return components;
-    }
-
-    /// Changes the quotas of this entity, all or none.
-    ///
-    /// @param limits null removes one
-    void alter(Admin admin, Map<String, @Nullable Double> limits) throws Exception {
-        Collection<ClientQuotaAlteration.Op> edits = new ArrayList<>();
-        limits.forEach((name, limit) -> edits.add(new ClientQuotaAlteration.Op(name, limit)));
-        var change = new ClientQuotaAlteration(entity(), edits);
-        AdminCommand.await(admin.alterClientQuotas(List.of(change)).all());
-    }
-
-    @SuppressWarnings("NullAway") // the name of a default quota is null in Kafka's class
-    private ClientQuotaEntity entity() {
-        return new ClientQuotaEntity(names());
-    }
-
-    /// The names of an entity, which are null for default quotas.
-    static Map<String, @Nullable String> names(ClientQuotaEntity entity) {
-        var names = new LinkedHashMap<String, @Nullable String>();
-        entity.entries().forEach((type, name) -> names.put(type, name));
+        if (prefix != null) names.put(Quotas.TOPIC_PREFIX, prefix);
         return names;
     }
 
     /// As in `user ann, default client id`.
     @Override
     public String toString() {
-        return format(names());
+        return entity().toString();
     }
 
-    /// @param names by entity type; null stands for the default quota
-    static String format(Map<String, @Nullable String> names) {
-        var parts = new ArrayList<String>();
-        for (var type : List.of(
-                ClientQuotaEntity.USER, ClientQuotaEntity.CLIENT_ID, ClientQuotaEntity.IP, DiskQuotas.TOPIC_PREFIX)) {
-            if (!names.containsKey(type)) continue;
-            var name = names.get(type);
-            var label = type.replace('-', ' ');
-            parts.add(name == null ? "default " + label : label + " " + name);
-        }
-        return String.join(", ", parts);
+    Quotas.Entity entity() {
+        return new Quotas.Entity(names());
     }
 }

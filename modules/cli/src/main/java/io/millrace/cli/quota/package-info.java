@@ -1,6 +1,6 @@
 /// The commands `quota list`, `set` and `remove`: limits for users, client ids, IP addresses and topics.
 ///
-/// [QuotaTarget] selects what a limit applies to. [DiskQuotas] are those of topics, with their use.
+/// [QuotaTarget] selects what a limit applies to.
 @NullMarked
 package io.millrace.cli.quota;
 

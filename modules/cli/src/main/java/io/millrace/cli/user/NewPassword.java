@@ -5,6 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InputLines;
+import io.millrace.client.security.Users;
 import io.millrace.model.UserText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,6 @@ import picocli.CommandLine.Option;
 /// is no option for the password itself, because other users of the machine can see command lines.
 final class NewPassword {
 
-    private static final int MIN_LENGTH = 8;
     private static final int MAX_LINE_BYTES = 1 << 20;
 
     @Option(
@@ -41,10 +41,11 @@ final class NewPassword {
             if (!Arrays.equals(typed, repeated)) throw CommandException.usage("the passwords are not the same");
             password = typed == null ? "" : new String(typed);
         } else password = readInput(context.in());
-        if (password.length() < MIN_LENGTH)
+        var weakness = Users.weaknessOf(password);
+        if (weakness.isPresent())
             throw new CommandException(
                     ExitCode.USAGE,
-                    "the password has %d characters; it needs at least %d".formatted(password.length(), MIN_LENGTH),
+                    weakness.get(),
                     "in a script: echo \"$PASSWORD\" | millrace user ..., or --password-file FILE");
         return password;
     }

@@ -1,11 +1,12 @@
 package io.millrace.cli.user;
 
-import io.millrace.cli.acl.TenantRights;
+import io.millrace.cli.acl.AclArguments;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.quota.DiskQuotas;
+import io.millrace.client.security.Users;
 import io.millrace.json.Json;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
@@ -46,28 +47,29 @@ final class UserCreate extends AdminCommand {
             description = "What these topics may take on disk, such as 50GB: those of all users with this prefix.")
     private @Nullable Long diskLimit;
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
-        if (prefix != null) prefix = TenantRights.parsePrefix(prefix);
+        if (prefix != null) prefix = AclArguments.parsePrefix(prefix);
         else if (diskLimit != null) throw CommandException.usage("--disk-limit needs a --prefix");
     }
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var users = StoredUsers.read(admin);
-        if (users.mechanisms().containsKey(name))
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "user %s exists".formatted(name),
-                    prefix == null
-                            ? "change the password with: millrace user password " + name
-                            : "give it the prefix with: millrace acl allow %s tenant %s".formatted(name, prefix));
-        var secret = password.read(context(), name);
-        if (prefix != null) addRights(admin, prefix);
-        users.setPassword(name, secret);
+        var users = Users.read(kafka());
+        var tenant = prefix == null ? null : new Users.Tenant(prefix, diskLimit);
+        users.requireFree(name, tenant);
+        if (!dryRun.run(this, users.create(name, password.read(context(), name), tenant))) return ExitCode.OK;
         if (json) {
             print(Json.object("created", name, "prefix", prefix, "diskLimit", diskLimit));
         } else {
+            if (prefix != null)
+                out().println("%s may do everything with topics, groups and transactional ids that begin with %s"
+                        .formatted(name, prefix));
+            if (diskLimit != null)
+                out().println("these topics may take %s on disk".formatted(ByteSizeFormat.format(diskLimit)));
             out().println("created " + name);
             note(howToConnect());
         }
@@ -80,19 +82,5 @@ final class UserCreate extends AdminCommand {
                 .map(file -> "to connect as %s: copy %s, and change the name and the password in the copy"
                         .formatted(name, file))
                 .orElse("to connect as %s: see 'Connect a client' in docs/security.md".formatted(name));
-    }
-
-    /// Before the user exists, so that it never has a right without the limit. After a failure the command can be
-    /// repeated.
-    private void addRights(Admin admin, String tenant) throws Exception {
-        if (diskLimit != null) DiskQuotas.set(admin, tenant, diskLimit);
-        TenantRights.add(admin, name, tenant);
-        var warning = TenantRights.warning(tenant);
-        if (!warning.isEmpty()) note("warning: " + warning);
-        if (json) return;
-        out().println("%s may do everything with topics, groups and transactional ids that begin with %s"
-                .formatted(name, tenant));
-        if (diskLimit != null)
-            out().println("these topics may take %s on disk".formatted(ByteSizeFormat.format(diskLimit)));
     }
 }

@@ -1,12 +1,13 @@
 package io.millrace.cli.user;
 
-import io.millrace.cli.acl.TenantRights;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.LastAdministratorOption;
+import io.millrace.client.security.Acls;
+import io.millrace.client.security.Users;
 import io.millrace.json.Json;
-import java.util.Collections;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,20 +34,14 @@ final class UserDelete extends AdminCommand {
     @Mixin
     private final LastAdministratorOption lastAdministrator = new LastAdministratorOption();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public int execute(Admin admin) throws Exception {
-        var users = StoredUsers.read(admin);
-        users.requireExisting(name);
-        confirmation.require(context(), "Delete user %s? Its clients cannot log in any more.".formatted(name));
-        // before the user, who may be the one that this command has logged in as
-        var prefixes = TenantRights.read(admin).getOrDefault(name, Collections.emptySortedSet());
-        TenantRights.remove(admin, name, prefixes);
-        try {
-            users.delete(name, lastAdministrator.isConfirmed());
-        } catch (Exception e) {
-            for (var prefix : prefixes) TenantRights.add(admin, name, prefix);
-            throw e;
-        }
+        var plan = Users.read(kafka()).delete(name, Acls.readIfEnabled(kafka()), lastAdministrator.isConfirmed());
+        var question = "Delete user %s? Its clients cannot log in any more.".formatted(name);
+        if (!dryRun.run(this, plan, confirmation, question)) return ExitCode.OK;
         if (json) print(Json.object("deleted", name));
         else out().println("deleted " + name);
         return ExitCode.OK;

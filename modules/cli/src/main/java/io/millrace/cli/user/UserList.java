@@ -1,19 +1,21 @@
 package io.millrace.cli.user;
 
-import io.millrace.cli.acl.TenantRights;
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.quota.DiskQuotas;
+import io.millrace.client.security.Acls;
+import io.millrace.client.security.Quotas;
+import io.millrace.client.security.TenantRights;
+import io.millrace.client.security.Users;
+import io.millrace.client.topic.ReplicaSizes;
 import io.millrace.json.Json;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ScramMechanism;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -27,63 +29,62 @@ import picocli.CommandLine.Command;
         })
 final class UserList extends AdminCommand {
 
-    private static final SortedSet<String> NO_PREFIXES = Collections.emptySortedSet();
+    /// @param limit bytes; null if there is no quota, or the user may not see it
+    /// @param used  bytes; null if unknown
+    private record Prefix(
+            String name, @Nullable Long limit, @Nullable Long used) {
+
+        /// As in `31.2 GiB of 50.0 GiB`.
+        String diskUse() {
+            var size = used == null ? "-" : ByteSizeFormat.format(used);
+            return limit == null ? size : size + " of " + ByteSizeFormat.format(limit);
+        }
+
+        Object toJson() {
+            return Json.object("prefix", name, "diskLimit", limit, "diskUsed", used);
+        }
+    }
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var users = StoredUsers.read(admin).mechanisms();
-        var tenants = TenantRights.read(admin);
-        tenants.keySet().retainAll(users.keySet());
-        var prefixes = new TreeSet<String>();
-        tenants.values().forEach(prefixes::addAll);
-        var disks = DiskQuotas.read(admin, prefixes);
-        if (json) {
-            print(Json.object(
-                    "users",
-                    users.entrySet().stream()
-                            .map(user -> Json.object(
-                                    "user", user.getKey(),
-                                    "mechanisms", names(user.getValue()),
-                                    "prefixes", toJson(tenants.getOrDefault(user.getKey(), NO_PREFIXES), disks)))
-                            .toList()));
-        } else if (users.isEmpty()) {
-            noteWithCommand("no users yet; create one with: millrace user create NAME");
-        } else if (!tenants.isEmpty()) {
-            print(tableWithPrefixes(users, tenants, disks));
-        } else {
-            var table = new Table("USER", "MECHANISMS");
-            users.forEach((name, mechanisms) -> table.addRow(name, String.join(", ", names(mechanisms))));
-            print(table);
+        var users = Users.read(kafka());
+        var tenants = tenants(users);
+        var documents = new ArrayList<Object>();
+        var table = tenants.isEmpty()
+                ? new Table("USER", "MECHANISMS")
+                : new Table("USER", "MECHANISMS", "PREFIX", "ON DISK");
+        for (var name : users.mechanisms().keySet()) {
+            var prefixes = tenants.getOrDefault(name, List.of());
+            documents.add(Json.object(
+                    "user",
+                    name,
+                    "mechanisms",
+                    users.mechanismNames(name),
+                    "prefixes",
+                    prefixes.stream().map(Prefix::toJson).toList()));
+            var mechanisms = String.join(", ", users.mechanismNames(name));
+            if (tenants.isEmpty()) table.addRow(name, mechanisms);
+            else if (prefixes.isEmpty()) table.addRow(name, mechanisms, "", "");
+            for (var prefix : prefixes) table.addRow(name, mechanisms, prefix.name(), prefix.diskUse());
         }
+        if (json) print(Json.object("users", documents));
+        else if (documents.isEmpty()) noteWithCommand("no users yet; create one with: millrace user create NAME");
+        else print(table);
         return ExitCode.OK;
     }
 
-    /// A line for each prefix of a user.
-    private static Table tableWithPrefixes(
-            Map<String, List<ScramMechanism>> users,
-            Map<String, SortedSet<String>> tenants,
-            Map<String, DiskQuotas.Use> disks) {
-        var table = new Table("USER", "MECHANISMS", "PREFIX", "ON DISK");
-        users.forEach((name, mechanisms) -> {
-            var own = tenants.getOrDefault(name, NO_PREFIXES);
-            var joined = String.join(", ", names(mechanisms));
-            if (own.isEmpty()) table.addRow(name, joined, "", "");
-            for (var prefix : own) table.addRow(name, joined, prefix, String.valueOf(disks.get(prefix)));
-        });
-        return table;
-    }
-
-    private static List<Map<String, @Nullable Object>> toJson(
-            SortedSet<String> prefixes, Map<String, DiskQuotas.Use> disks) {
-        var list = new ArrayList<Map<String, @Nullable Object>>();
-        for (var prefix : prefixes) {
-            var disk = disks.getOrDefault(prefix, DiskQuotas.Use.UNKNOWN);
-            list.add(Json.object("prefix", prefix, "diskLimit", disk.limit(), "diskUsed", disk.used()));
-        }
-        return list;
-    }
-
-    private static List<String> names(List<ScramMechanism> mechanisms) {
-        return mechanisms.stream().map(ScramMechanism::mechanismName).toList();
+    private Map<String, List<Prefix>> tenants(Users users) throws Exception {
+        var prefixes = TenantRights.prefixes(Acls.readIfEnabled(kafka()));
+        prefixes.keySet().retainAll(users.mechanisms().keySet());
+        var limits = Quotas.visibleDiskLimits(kafka());
+        var sizes = ReplicaSizes.ofPrefixes(
+                kafka(), prefixes.values().stream().flatMap(Set::stream).toList());
+        var tenants = new HashMap<String, List<Prefix>>();
+        prefixes.forEach((user, own) -> tenants.put(
+                user,
+                own.stream()
+                        .map(name -> new Prefix(name, limits.get(name), sizes.get(name)))
+                        .toList()));
+        return tenants;
     }
 }

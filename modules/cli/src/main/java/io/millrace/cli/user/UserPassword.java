@@ -1,7 +1,9 @@
 package io.millrace.cli.user;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.security.Users;
 import io.millrace.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +25,14 @@ final class UserPassword extends AdminCommand {
     @Mixin
     private final NewPassword password = new NewPassword();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public int execute(Admin admin) throws Exception {
-        var users = StoredUsers.read(admin);
-        users.requireExisting(name);
-        users.setPassword(name, password.read(context(), name));
+        var users = Users.read(kafka());
+        users.require(name);
+        if (!dryRun.run(this, users.setPassword(name, password.read(context(), name)))) return ExitCode.OK;
         if (json) print(Json.object("changed", name));
         else out().println("changed the password of " + name);
         if (name.equals(connectionOptions.user()))

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.client.security.TenantRights;
 import io.millrace.model.access.Acl;
 import java.util.ArrayList;
 import java.util.Map;
@@ -23,8 +24,8 @@ class TenantRightsTest {
 
     @Test
     void aPrefixMayBeWrittenLikeAPattern() throws CommandException {
-        assertEquals("acme.", TenantRights.parsePrefix("acme.*"));
-        assertEquals("acme.", TenantRights.parsePrefix("acme."));
+        assertEquals("acme.", AclArguments.parsePrefix("acme.*"));
+        assertEquals("acme.", AclArguments.parsePrefix("acme."));
     }
 
     @Test

@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.json.Json;
 import java.util.List;
-import org.apache.kafka.common.quota.ClientQuotaFilter;
-import org.apache.kafka.common.quota.ClientQuotaFilterComponent;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -24,10 +23,8 @@ class QuotaTargetTest {
         var target = parse("--user", "default", "--default-client-id");
         assertEquals("user default, default client id", target.toString());
         assertEquals(
-                ClientQuotaFilter.containsOnly(List.of(
-                        ClientQuotaFilterComponent.ofEntity("user", "default"),
-                        ClientQuotaFilterComponent.ofDefaultEntity("client-id"))),
-                target.exactFilter());
+                Json.object("user", "default", "client-id", null),
+                target.entity().names());
     }
 
     @Test

@@ -32,7 +32,7 @@ public record Plan(List<Step> steps, List<String> warnings) {
 
     /// Checks the whole plan, and then makes its changes.
     public void run(RequestSender kafka) throws IOException, InterruptedException {
-        check(kafka);
+        check(kafka, false);
         runChecked(kafka);
     }
 
@@ -45,9 +45,14 @@ public record Plan(List<Step> steps, List<String> warnings) {
     ///
     /// @throws ClientException if the user lacks a permission, or the cluster would refuse a step
     public void check(RequestSender kafka) throws IOException, InterruptedException {
-        PermissionCheck.require(
-                kafka,
-                steps.stream().flatMap(step -> step.permissions().stream()).toList());
+        check(kafka, true);
+    }
+
+    /// Before a real run, the only permission of a single step is left to the cluster: its refusal changes nothing
+    /// either, and is in the audit log.
+    public void check(RequestSender kafka, boolean isDryRun) throws IOException, InterruptedException {
+        var needed = steps.stream().flatMap(step -> step.permissions().stream()).toList();
+        if (isDryRun || steps.size() > 1 || needed.size() > 1) PermissionCheck.require(kafka, needed);
         for (var step : steps) step.validate(kafka);
     }
 

@@ -3,6 +3,7 @@ package io.millrace.client.plan;
 import io.millrace.client.RequestSender;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// One change of a [Plan], as a value.
 public interface Step {
@@ -20,4 +21,9 @@ public interface Step {
 
     /// Makes the change.
     void run(RequestSender kafka) throws IOException, InterruptedException;
+
+    /// The description of a step that does the same with several objects.
+    static String lines(String action, List<?> objects) {
+        return objects.stream().map(object -> action + object).collect(Collectors.joining("\n"));
+    }
 }

@@ -1,16 +1,18 @@
 package io.millrace.client.topic;
 
 import io.millrace.client.Call;
-import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
+import io.millrace.client.RequestSender;
 import io.millrace.wire.CopiesField;
 import io.millrace.wire.CopiesField.Copies;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
@@ -27,7 +29,7 @@ public final class ReplicaSizes {
     private boolean isComplete = true;
 
     /// Asks all nodes that are not fenced.
-    public static ReplicaSizes of(KafkaSession kafka) throws InterruptedException {
+    public static ReplicaSizes of(RequestSender kafka) throws IOException, InterruptedException {
         var nodes = NodeRequests.unfencedNodes(kafka);
         var responses = NodeRequests.sendToAll(
                 nodes,
@@ -40,6 +42,14 @@ public final class ReplicaSizes {
             else for (var directory : response.results()) found.add(node, directory.topics());
         }
         return found;
+    }
+
+    /// See [#byPrefix]; empty if the sizes are not completely known.
+    public static Map<String, Long> ofPrefixes(RequestSender kafka, Collection<String> prefixes)
+            throws IOException, InterruptedException {
+        if (prefixes.isEmpty()) return Map.of();
+        var sizes = of(kafka);
+        return sizes.isComplete ? sizes.byPrefix(new TreeSet<>(prefixes)) : Map.of();
     }
 
     /// Adds what a node has reported.

@@ -16,7 +16,7 @@ public final class DryRun {
     public static RestResponse run(RestRequest request, Plan plan, Route result)
             throws Problem, IOException, InterruptedException {
         boolean isDryRun = request.flag("dry_run", false);
-        plan.check(request.kafka());
+        plan.check(request.kafka(), isDryRun);
         if (isDryRun) return RestResponse.ofTree(200, plan.toJson(FieldNames.SNAKE_CASE));
         plan.runChecked(request.kafka());
         return result.handle(request);

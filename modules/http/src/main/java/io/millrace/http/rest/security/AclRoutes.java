@@ -1,60 +1,39 @@
 package io.millrace.http.rest.security;
 
-import io.millrace.client.Call;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.security.Acls;
+import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.Json;
 import io.millrace.json.JsonFields;
-import io.millrace.json.JsonOutput;
+import io.millrace.model.access.Acl;
+import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourcePattern;
+import io.millrace.model.access.ResourceType;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.message.CreateAclsRequestData;
-import org.apache.kafka.common.message.DeleteAclsRequestData;
-import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
-import org.apache.kafka.common.message.DescribeAclsRequestData;
-import org.apache.kafka.common.protocol.Errors;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourceType;
 
 /// `/api/v1/acls`: which clients may do what. An ACL has the same fields in every request and response.
 public final class AclRoutes {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final String EXAMPLE = "for example {\"principal\": \"User:billing\", \"permission\": \"allow\", "
             + "\"operation\": \"read\", \"resource_type\": \"topic\", \"resource_name\": \"orders\"}";
-    private static final String ANY_HOST = "*";
-    public static final Set<String> FIELDS =
+    private static final Set<String> FIELDS =
             Set.of("principal", "host", "permission", "operation", "resource_type", "resource_name", "pattern_type");
 
-    private record Acl(
-            String principal,
-            String host,
-            AclPermissionType permission,
-            AclOperation operation,
-            ResourceType type,
-            String name,
-            PatternType pattern) {
-
-        void writeTo(JsonOutput out) {
-            out.startObject()
-                    .field("principal", principal)
-                    .field("host", host)
-                    .field("permission", lower(permission))
-                    .field("operation", lower(operation))
-                    .field("resource_type", lower(type))
-                    .field("resource_name", name)
-                    .field("pattern_type", lower(pattern))
-                    .endObject();
-        }
-    }
+    public static final Set<String> DELETE_PARAMETERS =
+            Stream.concat(FIELDS.stream(), DryRun.PARAMETERS.stream()).collect(Collectors.toUnmodifiableSet());
 
     /// Reads a field; empty if it is missing.
     @FunctionalInterface
@@ -69,72 +48,43 @@ public final class AclRoutes {
     }
 
     /// `GET acls`.
-    public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
-        var response = request.kafka()
-                .send(
-                        Call.of(new DescribeAclsRequestData()
-                                .setResourceTypeFilter(ResourceType.ANY.code())
-                                .setResourceNameFilter(null)
-                                .setPrincipalFilter(null)
-                                .setHostFilter(null)
-                                .setPatternTypeFilter(PatternType.ANY.code())
-                                .setOperation(AclOperation.ANY.code())
-                                .setPermissionType(AclPermissionType.ANY.code())),
-                        TIMEOUT);
-        require(response.errorCode(), Optional.ofNullable(response.errorMessage()));
-        return RestResponse.json(200, out -> {
-            out.startObject().startArray("acls");
-            for (var resource : response.resources())
-                for (var acl : resource.acls())
-                    new Acl(
-                                    acl.principal(),
-                                    acl.host(),
-                                    AclPermissionType.fromCode(acl.permissionType()),
-                                    AclOperation.fromCode(acl.operation()),
-                                    ResourceType.fromCode(resource.resourceType()),
-                                    resource.resourceName(),
-                                    PatternType.fromCode(resource.patternType()))
-                            .writeTo(out);
-            out.endArray().endObject();
-        });
+    public static RestResponse list(RestRequest request) throws IOException, InterruptedException {
+        var acls = Acls.read(request.kafka()).stream().map(AclRoutes::toJson).toList();
+        return RestResponse.ofTree(200, Map.of("acls", acls));
     }
 
     /// `POST acls`.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var acl = RequestJson.parse(request.body().array(), EXAMPLE, AclRoutes::read);
-        var creation = new CreateAclsRequestData.AclCreation()
-                .setPrincipal(acl.principal())
-                .setHost(acl.host())
-                .setPermissionType(acl.permission().code())
-                .setOperation(acl.operation().code())
-                .setResourceType(acl.type().code())
-                .setResourceName(acl.name())
-                .setResourcePatternType(acl.pattern().code());
-        var response =
-                request.kafka().send(Call.of(new CreateAclsRequestData().setCreations(List.of(creation))), TIMEOUT);
-        for (var result : response.results()) require(result.errorCode(), Optional.ofNullable(result.errorMessage()));
-        return RestResponse.json(201, acl::writeTo);
+        return DryRun.run(
+                request, Plan.of(new Acls.Create(List.of(acl), false)), _ -> RestResponse.ofTree(201, toJson(acl)));
     }
 
     /// Deletes exactly one ACL: the parameters are its fields.
     public static RestResponse delete(RestRequest request) throws Problem, IOException, InterruptedException {
         var acl = of(request::option);
-        var filter = new DeleteAclsFilter()
-                .setPrincipalFilter(acl.principal())
-                .setHostFilter(acl.host())
-                .setPermissionType(acl.permission().code())
-                .setOperation(acl.operation().code())
-                .setResourceTypeFilter(acl.type().code())
-                .setResourceNameFilter(acl.name())
-                .setPatternTypeFilter(acl.pattern().code());
-        var response = request.kafka().send(Call.of(new DeleteAclsRequestData().setFilters(List.of(filter))), TIMEOUT);
-        var result = response.filterResults().getFirst();
-        require(result.errorCode(), Optional.ofNullable(result.errorMessage()));
-        if (result.matchingAcls().isEmpty())
+        if (!Acls.read(request.kafka()).contains(acl))
             throw Problem.of(404, "no such ACL", "there is no ACL with these fields", "list them: GET /api/v1/acls");
-        for (var deleted : result.matchingAcls())
-            require(deleted.errorCode(), Optional.ofNullable(deleted.errorMessage()));
-        return RestResponse.json(200, acl::writeTo);
+        return DryRun.run(
+                request, Plan.of(new Acls.Delete(List.of(acl), false)), _ -> RestResponse.ofTree(200, toJson(acl)));
+    }
+
+    private static Object toJson(Acl acl) {
+        return Json.object(
+                "principal",
+                acl.principal(),
+                "host",
+                acl.host(),
+                "permission",
+                lower(acl.permission()),
+                "operation",
+                lower(acl.operation()),
+                "resource_type",
+                lower(acl.resources().type()),
+                "resource_name",
+                acl.resources().name(),
+                "pattern_type",
+                acl.resources().isPrefix() ? "prefixed" : "literal");
     }
 
     private static Acl read(JsonFields<Problem> json) throws Problem {
@@ -147,21 +97,16 @@ public final class AclRoutes {
     }
 
     private static Acl of(Fields fields) throws Problem {
-        return new Acl(
-                required(fields, "principal"),
-                fields.get("host").orElse(ANY_HOST),
-                one(fields, "permission", List.of(AclPermissionType.ALLOW, AclPermissionType.DENY)),
-                one(fields, "operation", known(AclOperation.values())),
-                one(fields, "resource_type", known(ResourceType.values())),
+        var principal = required(fields, "principal");
+        var permission = one(fields, "permission", List.of(Acl.Permission.ALLOW, Acl.Permission.DENY));
+        var operation = one(fields, "operation", List.of(Operation.values()));
+        var resources = new ResourcePattern(
+                one(fields, "resource_type", List.of(ResourceType.values())),
                 required(fields, "resource_name"),
-                fields.get("pattern_type").isEmpty()
-                        ? PatternType.LITERAL
-                        : one(fields, "pattern_type", List.of(PatternType.LITERAL, PatternType.PREFIXED)));
-    }
-
-    /// All values but UNKNOWN and ANY, which only filters have.
-    private static <E> List<E> known(E[] values) {
-        return List.of(values).subList(2, values.length);
+                fields.get("pattern_type").isPresent()
+                        && one(fields, "pattern_type", List.of(PatternType.LITERAL, PatternType.PREFIXED))
+                                == PatternType.PREFIXED);
+        return new Acl(resources, principal, fields.get("host").orElse(Acl.ANY_HOST), operation, permission);
     }
 
     private static String required(Fields fields, String name) throws Problem {
@@ -177,9 +122,5 @@ public final class AclRoutes {
                 "%s is not '%s'".formatted(name, text),
                 "it is one of "
                         + String.join(", ", all.stream().map(AclRoutes::lower).toList()));
-    }
-
-    private static void require(short code, Optional<String> message) throws Problem {
-        if (code != Errors.NONE.code()) throw Problem.of(Errors.forCode(code), message, "the ACLs");
     }
 }

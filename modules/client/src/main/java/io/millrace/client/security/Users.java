@@ -1,0 +1,200 @@
+package io.millrace.client.security;
+
+import io.millrace.client.Call;
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
+import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.plan.Step;
+import io.millrace.model.access.Acl;
+import io.millrace.wire.LastAdministratorField;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
+import org.jspecify.annotations.Nullable;
+
+/// The users that log in with a password, and the plans that change them. The cluster gets only what SCRAM derives
+/// from a password.
+///
+/// @param mechanisms of each user. The client's own mechanism is the last, so that a user whose change of its own
+///                   password is interrupted can still log in as before
+public record Users(SortedMap<String, List<ScramMechanism>> mechanisms) {
+
+    private static final int MIN_PASSWORD_LENGTH = 8;
+
+    /// Takes a client a few milliseconds at each login, and somebody who guesses passwords at each guess.
+    private static final int ITERATIONS = 8_192;
+
+    /// What new users get. Passwords for it work with PLAIN, too.
+    private static final ScramMechanism DEFAULT_MECHANISM = ScramMechanism.SCRAM_SHA_512;
+
+    /// The prefix of a new user.
+    ///
+    /// @param diskLimit bytes for all topics with the prefix; null leaves the quota as it is
+    public record Tenant(String prefix, @Nullable Long diskLimit) {}
+
+    public static Users read(RequestSender kafka) throws IOException, InterruptedException {
+        var response = kafka.send(Call.of(new DescribeUserScramCredentialsRequestData().setUsers(null)));
+        ClientException.check(response.errorCode(), response.errorMessage(), "the users");
+        var users = new TreeMap<String, List<ScramMechanism>>();
+        for (var user : response.results()) {
+            var mechanisms = user.credentialInfos().stream()
+                    .map(each -> each.mechanism() == DEFAULT_MECHANISM.type()
+                            ? DEFAULT_MECHANISM
+                            : ScramMechanism.SCRAM_SHA_256)
+                    .toList();
+            users.put(user.user(), ownLast(mechanisms, kafka.saslMechanism()));
+        }
+        return new Users(users);
+    }
+
+    /// PLAIN uses the password of the default mechanism.
+    static List<ScramMechanism> ownLast(List<ScramMechanism> all, String own) {
+        var last = Objects.requireNonNullElse(ScramMechanism.forMechanismName(own), DEFAULT_MECHANISM);
+        return all.stream().sorted(Comparator.comparing(last::equals)).toList();
+    }
+
+    /// Why a password is not good enough.
+    public static Optional<String> weaknessOf(String password) {
+        if (password.length() >= MIN_PASSWORD_LENGTH) return Optional.empty();
+        return Optional.of("the password has %d characters; it needs at least %d"
+                .formatted(password.length(), MIN_PASSWORD_LENGTH));
+    }
+
+    /// The password is the last step, so the user never has a permission without its limit.
+    public Plan create(String name, String password, @Nullable Tenant tenant) throws ClientException {
+        requireFree(name, tenant);
+        var steps = new ArrayList<Step>();
+        var warnings = new ArrayList<String>();
+        if (tenant != null) {
+            var limit = tenant.diskLimit();
+            if (limit != null)
+                steps.add(new Quotas.Change(
+                        Quotas.Entity.ofPrefix(tenant.prefix()), Map.of(Quotas.DISK_BYTES, limit.doubleValue())));
+            steps.add(new Acls.Create(TenantRights.acls(name, tenant.prefix()), false));
+            var warning = TenantRights.warning(tenant.prefix());
+            if (!warning.isEmpty()) warnings.add(warning);
+        }
+        steps.add(new SetPassword(name, DEFAULT_MECHANISM, new Password(password)));
+        return new Plan(steps, warnings);
+    }
+
+    /// Sets the password for every mechanism of the user, so that the old password is of no use any more.
+    public Plan setPassword(String name, String password) throws ClientException {
+        return Plan.of(require(name).stream()
+                .map(mechanism -> new SetPassword(name, mechanism, new Password(password)))
+                .toList());
+    }
+
+    /// The user's permissions as a tenant end first: the next user of that name must not inherit them.
+    ///
+    /// @param acls       of the cluster
+    /// @param mayLockOut whether the last administrator may be deleted
+    public Plan delete(String name, List<Acl> acls, boolean mayLockOut) throws ClientException {
+        var steps = new ArrayList<Step>();
+        for (var prefix : TenantRights.prefixes(acls).getOrDefault(name, Collections.emptySortedSet()))
+            steps.add(new Acls.Delete(TenantRights.acls(name, prefix), false));
+        for (var mechanism : require(name)) steps.add(new DeletePassword(name, mechanism, mayLockOut));
+        return Plan.of(steps);
+    }
+
+    public List<String> mechanismNames(String name) {
+        return mechanisms.getOrDefault(name, List.of()).stream()
+                .map(ScramMechanism::mechanismName)
+                .sorted()
+                .toList();
+    }
+
+    /// The mechanisms of a user that must exist.
+    public List<ScramMechanism> require(String name) throws ClientException {
+        var found = mechanisms.get(name);
+        if (found == null) throw new ClientException(new Failure.NoSuchUser(name));
+        return found;
+    }
+
+    public void requireFree(String name, @Nullable Tenant tenant) throws ClientException {
+        if (!mechanisms.containsKey(name)) return;
+        var advice = tenant == null
+                ? "change the password with: millrace user password " + name
+                : "give it the prefix with: millrace acl allow %s tenant %s".formatted(name, tenant.prefix());
+        throw new ClientException(new Failure.Conflict("user %s exists".formatted(name), advice));
+    }
+
+    private record SetPassword(String user, ScramMechanism mechanism, Password password) implements Step {
+
+        @Override
+        public String description() {
+            return "set the password of user %s (%s)".formatted(user, mechanism.mechanismName());
+        }
+
+        @Override
+        public List<Permission> permissions() {
+            return Acls.ALTER_CLUSTER;
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            try {
+                var formatter = new ScramFormatter(mechanism);
+                var salt = formatter.secureRandomBytes();
+                var change = new ScramCredentialUpsertion()
+                        .setName(user)
+                        .setMechanism(mechanism.type())
+                        .setIterations(ITERATIONS)
+                        .setSalt(salt)
+                        .setSaltedPassword(formatter.saltedPassword(password.value(), salt, ITERATIONS));
+                send(kafka, new AlterUserScramCredentialsRequestData().setUpsertions(List.of(change)));
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException("this JDK does not support " + mechanism.mechanismName(), e);
+            }
+        }
+    }
+
+    private record DeletePassword(String user, ScramMechanism mechanism, boolean mayLockOut) implements Step {
+
+        @Override
+        public String description() {
+            return "delete user %s (%s)".formatted(user, mechanism.mechanismName());
+        }
+
+        @Override
+        public List<Permission> permissions() {
+            return Acls.ALTER_CLUSTER;
+        }
+
+        @Override
+        public void validate(RequestSender kafka) throws IOException, InterruptedException {
+            if (!mayLockOut) send(kafka, LastAdministratorField.question(user));
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            var request = new AlterUserScramCredentialsRequestData();
+            request.deletions().add(new ScramCredentialDeletion().setName(user).setMechanism(mechanism.type()));
+            if (mayLockOut) LastAdministratorField.add(request);
+            send(kafka, request);
+        }
+    }
+
+    private static void send(RequestSender kafka, AlterUserScramCredentialsRequestData request)
+            throws IOException, InterruptedException {
+        for (var result : kafka.send(Call.of(request)).results())
+            ClientException.check(result.errorCode(), result.errorMessage(), "user " + result.user());
+    }
+}
