@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -20,7 +21,7 @@ public sealed interface Failure {
                         && code != Errors.THROTTLING_QUOTA_EXCEEDED;
             case TooManyWaiting _, TooManyKeys _, TooManyMembers _, NoMemory _, Stopping _ -> true;
             case NoSuchQueue _, Conflict _, OutOfRange _ -> false;
-            case NoSuchUser _, NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
+            case NoSuchUser _, NoSuchSetting _, NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
             case NoSuchPartition _,
                     OffsetAfterEnd _,
                     OtherKindOfGroup _,
@@ -103,6 +104,14 @@ public sealed interface Failure {
         @Override
         public String detail() {
             return "there is no user " + user;
+        }
+    }
+
+    /// A setting that is to be reset does not exist.
+    record NoSuchSetting(String topic, String setting, List<String> known) implements Failure {
+        @Override
+        public String detail() {
+            return "topic %s: there is no setting %s".formatted(topic, setting);
         }
     }
 

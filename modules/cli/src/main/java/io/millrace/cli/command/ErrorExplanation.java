@@ -3,6 +3,7 @@ package io.millrace.cli.command;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.UnansweredException;
+import io.millrace.config.SpellingSuggestion;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -56,6 +57,13 @@ public final class ErrorExplanation {
             case ClientException e
             when e.failure() instanceof Failure.NoSuchUser ->
                 CommandException.notFound(messageOf(e), "list the users with: millrace user list");
+            case ClientException e
+            when e.failure() instanceof Failure.NoSuchSetting(var topic, var setting, var known) ->
+                CommandException.notFound(
+                        "topic %s has no setting %s".formatted(topic, setting),
+                        SpellingSuggestion.suggestWord(setting, known)
+                                .map(near -> "did you mean: " + near)
+                                .orElse(null));
             case ClientException e -> ofClient(e);
             case UnansweredException e -> noResponse(e, connectionOptions, context);
             case UnknownTopicOrPartitionException e ->

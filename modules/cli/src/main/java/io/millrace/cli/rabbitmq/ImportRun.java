@@ -1,10 +1,10 @@
 package io.millrace.cli.rabbitmq;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TopicViews;
 import io.millrace.cli.rabbitmq.ImportPlan.PlannedQueue;
 import io.millrace.cli.rabbitmq.ImportPlan.PlannedTopic;
 import io.millrace.cli.rabbitmq.ReportLine.Result;
@@ -15,6 +15,7 @@ import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueDescription;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.topic.TopicMetadata;
+import io.millrace.client.topic.ViewDefinition;
 import io.millrace.config.TopicSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -96,7 +97,7 @@ final class ImportRun {
         return queue.views().isEmpty()
                 && existingGroups.get(name) == GroupType.SHARE
                 && existingTopics.contains(name)
-                && TopicViews.find(admin, List.of(name)).containsKey(name);
+                && ViewDefinition.find(ClusterAdmin.kafka(admin), name) != null;
     }
 
     private void attempt(String kind, String name, String detail, Step step) throws Exception {

@@ -1,6 +1,7 @@
 package io.millrace.cli.records;
 
 import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
 import io.millrace.cli.command.ErrorExplanation;
@@ -12,10 +13,10 @@ import io.millrace.cli.query.OffsetLookup;
 import io.millrace.cli.query.PlaceOption;
 import io.millrace.cli.query.ShareGroupOffsets;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TopicViews;
 import io.millrace.cli.schema.RegistryOptions;
 import io.millrace.cli.schema.SchemaDecoder;
 import io.millrace.client.offset.TopicPosition;
+import io.millrace.client.topic.ViewDefinition;
 import io.millrace.model.access.Operation;
 import java.time.Duration;
 import java.util.HashMap;
@@ -346,7 +347,7 @@ public final class Consume extends CliCommand {
 
     private SchemaDecoder createDecoder() throws Exception {
         try (var admin = connectionOptions.admin(context())) {
-            var view = TopicViews.find(admin, List.of(topic)).get(topic);
+            var view = ViewDefinition.find(ClusterAdmin.kafka(admin), topic);
             return new SchemaDecoder(
                     registry.connect(context(), admin), view == null ? topic : view.source(), this::note);
         }

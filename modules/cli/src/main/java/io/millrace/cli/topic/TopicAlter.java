@@ -3,28 +3,26 @@ package io.millrace.cli.topic;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.ConfigTarget;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.cli.query.ReplicaMoves;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.topic.TopicChange;
+import io.millrace.client.topic.TopicSpec;
 import io.millrace.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,8 +33,8 @@ import picocli.CommandLine.Parameters;
         description = "Change a topic's configuration, add partitions, or change the number of replicas.",
         footer = {
             "",
-            "The configuration is changed first, either completely or not at all.",
-            "Adding partitions changes which partition a key maps to; existing records are not moved.",
+            "Everything is checked before the first change.",
+            "Adding partitions moves keys, but not their existing records; --dry-run says what share of the keys.",
             "New replicas are copied in the background. With --wait, the command returns when they are in sync;",
             "it then gives up after --timeout, here a day by default, but the copying goes on.",
             "JSON: {\"name\",\"partitions\":{\"from\",\"to\"} or null,\"replicas\":{\"from\",\"to\"} or null,",
@@ -44,7 +42,6 @@ import picocli.CommandLine.Parameters;
         })
 final class TopicAlter extends AdminCommand {
 
-    private static final String REPLICATION_FACTOR = "replication.factor";
     private static final Duration DEFAULT_WAIT = Duration.ofDays(1);
     private static final long POLL_INTERVAL_NS = Duration.ofSeconds(1).toNanos();
 
@@ -72,6 +69,9 @@ final class TopicAlter extends AdminCommand {
     @Option(names = "--unset", paramLabel = "KEY", description = "Reset a setting to its default. May be repeated.")
     private List<String> unset = new ArrayList<>();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
         if (partitions == null && replicas == null && settings.isEmpty() && unset.isEmpty()) {
@@ -88,21 +88,20 @@ final class TopicAlter extends AdminCommand {
     public int execute(Admin admin) throws Exception {
         var topic = TopicQueries.describe(admin, name);
         int before = topic.partitions().size();
-        if (partitions != null && partitions <= before) {
+        // with --replicas, this may complete an interrupted change
+        if (partitions != null && (partitions < before || (partitions == before && replicas == null))) {
             throw new CommandException(
                     ExitCode.FAILED,
                     "topic " + name + " already has " + CountFormat.format(before, "partition")
                             + "; the number of partitions can only grow",
                     null);
         }
-        if (!settings.isEmpty() || !unset.isEmpty()) {
-            ConfigTarget.alter(admin, new ConfigResource(ConfigResource.Type.TOPIC, name), settings, unset);
-        }
-        if (partitions != null) {
-            await(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions)))
-                    .all());
-        }
-        if (replicas != null) changeReplicas(admin, replicas);
+        var config = new LinkedHashMap<String, @Nullable String>(settings);
+        for (var setting : unset)
+            if (config.put(setting, null) != null)
+                throw new CommandException(ExitCode.FAILED, setting + " is both set and unset", null);
+        if (!dryRun.run(this, TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config))))
+            return ExitCode.OK;
         if (wait) awaitReplicas(admin, TopicQueries.partitions(TopicQueries.describe(admin, name), Set.of()));
         print(before, TopicQueries.replicationFactor(topic));
         if (settings.containsKey(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS)
@@ -111,37 +110,6 @@ final class TopicAlter extends AdminCommand {
                     .ifPresent(this::note);
         }
         return ExitCode.OK;
-    }
-
-    /// The controller chooses the nodes.
-    private void changeReplicas(Admin admin, int count) throws Exception {
-        int possible = possibleReplicas(admin);
-        if (count > possible)
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "%s cannot have %s: there are nodes for %d"
-                            .formatted(name, CountFormat.format(count, "replica"), possible),
-                    "nodes that are down, cordoned or being emptied get none; see: millrace node list");
-        ConfigTarget.alter(
-                admin,
-                new ConfigResource(ConfigResource.Type.TOPIC, name),
-                Map.of(REPLICATION_FACTOR, Integer.toString(count)),
-                List.of());
-    }
-
-    /// How many replicas each partition can have: on nodes that take new ones, and where it has some already.
-    private int possibleReplicas(Admin admin) throws Exception {
-        var takers = NodeQueries.describeAll(admin).stream()
-                .filter(RegisteredNode::takesReplicas)
-                .map(RegisteredNode::id)
-                .toList();
-        int possible = Integer.MAX_VALUE;
-        for (var partition : TopicQueries.describe(admin, name).partitions()) {
-            var nodes = new HashSet<>(takers);
-            partition.replicas().forEach(node -> nodes.add(node.id()));
-            possible = Math.min(possible, nodes.size());
-        }
-        return possible;
     }
 
     private void awaitReplicas(Admin admin, Set<TopicPartition> partitions) throws Exception {

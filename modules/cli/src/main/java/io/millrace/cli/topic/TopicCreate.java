@@ -3,23 +3,27 @@ package io.millrace.cli.topic;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.ClientException;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.CreateTopics;
+import io.millrace.client.topic.TopicSpec;
 import io.millrace.json.Json;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,6 +60,9 @@ final class TopicCreate extends AdminCommand {
     @Option(names = "--if-not-exists", description = "Succeed without changing anything if the topic exists.")
     private boolean ifNotExists;
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
         if (partitions != null && partitions < 1) throw CommandException.usage("--partitions must be at least 1");
@@ -64,11 +71,12 @@ final class TopicCreate extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas));
+        var topic = new TopicSpec(name, partitions, replicas == null ? null : replicas.intValue(), settings);
         boolean created = true;
         try {
-            await(admin.createTopics(List.of(topic.configs(settings))).all());
-        } catch (TopicExistsException e) {
+            if (!dryRun.run(this, Plan.of(new CreateTopics(topic)))) return ExitCode.OK;
+        } catch (ClientException e) {
+            if (!e.is(Errors.TOPIC_ALREADY_EXISTS)) throw e;
             if (!ifNotExists) {
                 throw new CommandException(
                         ExitCode.FAILED,

@@ -3,16 +3,16 @@ package io.millrace.cli.topic;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TopicViews;
+import io.millrace.client.topic.TopicDeletion;
+import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import picocli.CommandLine.Command;
@@ -36,6 +36,9 @@ final class TopicDelete extends AdminCommand {
     @Option(names = "--if-exists", description = "Succeed when a topic does not exist.")
     private boolean ifExists;
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public int execute(Admin admin) throws Exception {
         var topics = TopicQueries.describeExisting(admin, names);
@@ -50,23 +53,16 @@ final class TopicDelete extends AdminCommand {
             else note("nothing to delete");
             return ExitCode.OK;
         }
-        var views = TopicViews.find(admin, TopicQueries.topicNames(admin));
-        var viewsOfThem = new TreeMap<>(views);
-        viewsOfThem
-                .entrySet()
-                .removeIf(view -> existing.contains(view.getKey())
-                        || !existing.contains(view.getValue().source()));
-        confirmation.require(context(), question(topics, viewsOfThem.keySet(), views.keySet()));
-        await(admin.deleteTopics(existing).all());
+        var views = ViewDefinition.all(kafka());
+        var deletion = TopicDeletion.of(existing, views);
+        var question = question(topics, deletion.views().keySet(), views.keySet());
+        if (!dryRun.run(this, deletion.plan(), confirmation, question)) return ExitCode.OK;
         if (json) {
-            print(Json.object(
-                    "deleted",
-                    Stream.concat(existing.stream(), viewsOfThem.keySet().stream())
-                            .toList()));
+            print(deletion.toJson());
         } else {
             existing.forEach(name -> out().println("deleted " + name));
-            viewsOfThem.forEach(
-                    (name, view) -> out().println("deleted %s, a view of %s".formatted(name, view.source())));
+            deletion.views()
+                    .forEach((name, view) -> out().println("deleted %s, a view of %s".formatted(name, view.source())));
         }
         return ExitCode.OK;
     }

@@ -5,33 +5,25 @@ import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.ConfigTarget;
-import io.millrace.cli.query.HeldRecordsQuery;
 import io.millrace.cli.query.ReplicaMoves;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.ReplicaMove;
-import io.millrace.config.ConfigKey;
+import io.millrace.client.config.Setting;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionSizes;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.json.Json;
+import io.millrace.model.access.Operation;
 import io.millrace.model.retention.HeldRecords;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -73,26 +65,33 @@ final class TopicDescribe extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var topic = TopicQueries.describe(admin, name);
-        var led = partitionsWithLeader(topic);
-        var earliest = admin.listOffsets(offsetSpecs(led, OffsetSpec.earliest()));
-        var latest = admin.listOffsets(offsetSpecs(led, OffsetSpec.latest()));
-        var configs = admin.describeConfigs(
-                List.of(new ConfigResource(ConfigResource.Type.TOPIC, name)), ConfigTarget.WITH_SOURCES);
-        var sizes = sizes(admin, topic);
-        var moves = ReplicaMoves.inProgress(admin, TopicQueries.partitions(topic, Set.of()));
-
+        var partitions = TopicQueries.partitions(TopicQueries.describe(admin, name), Set.of());
+        var topic = TopicMetadata.require(kafka(), name);
+        var earliest = OffsetLookup.findAvailable(kafka(), topic, OffsetLookup.EARLIEST);
+        var latest = OffsetLookup.highWatermarks(kafka(), name, earliest.keySet());
+        var sizes = PartitionSizes.of(kafka(), List.of(topic));
+        var moves = ReplicaMoves.inProgress(admin, partitions);
         var rows = new ArrayList<Row>();
         for (var partition : topic.partitions()) {
-            rows.add(row(partition, led, earliest, latest, sizes));
+            int index = partition.partitionIndex();
+            rows.add(new Row(
+                    index,
+                    partition.leaderId() < 0 ? null : partition.leaderId(),
+                    partition.replicaNodes(),
+                    partition.isrNodes(),
+                    earliest.get(index),
+                    latest.get(index),
+                    sizes.ofPartition(name, index).orElse(null)));
         }
-        var settings = await(configs.all()).values().iterator().next();
-        var held = isSet(settings, TopicSettings.RETENTION_CONSUMERS)
-                ? HeldRecordsQuery.ask(admin, topic)
-                : List.<HeldRecords>of();
-        var differing = settings.entries().stream()
-                .filter(entry -> ConfigTarget.source(entry) != ConfigEntry.ConfigSource.DEFAULT_CONFIG
-                        || entry.name().equals(DURABILITY))
+        rows.sort(Comparator.comparingInt(Row::partition));
+        var settings = Setting.ofTopic(kafka(), name).orElse(null);
+        if (settings == null)
+            throw TopicMetadata.refusal(
+                    kafka(), Errors.TOPIC_AUTHORIZATION_FAILED, name, "topic " + name, Operation.DESCRIBE_CONFIGS);
+        var held = sizes.heldRecords(name);
+        var differing = settings.stream()
+                .filter(entry ->
+                        !entry.source().equals("default") || entry.name().equals(DURABILITY))
                 .toList();
         if (json) {
             printJson(topic, rows, moves, held, differing);
@@ -103,20 +102,10 @@ final class TopicDescribe extends AdminCommand {
         return ExitCode.OK;
     }
 
-    private static boolean isSet(Config settings, ConfigKey<?> key) {
-        return !text(settings, key).isEmpty();
-    }
-
-    /// Clusters of Kafka and of older releases do not have all settings.
-    private static String text(Config settings, ConfigKey<?> key) {
-        var entry = settings.get(key.name());
-        return entry == null || entry.value() == null ? "" : entry.value();
-    }
-
     /// Whether records are deleted only when they are consumed.
-    private static boolean isUnlimited(Config settings) {
-        return text(settings, TopicSettings.RETENTION).startsWith("-")
-                && text(settings, TopicSettings.RETENTION_BYTES).startsWith("-");
+    private static boolean isUnlimited(List<Setting> settings) {
+        return Setting.valueIn(settings, TopicSettings.RETENTION).startsWith("-")
+                && Setting.valueIn(settings, TopicSettings.RETENTION_BYTES).startsWith("-");
     }
 
     private void warnOfUnlimitedRetention(List<HeldRecords> held) {
@@ -126,82 +115,16 @@ final class TopicDescribe extends AdminCommand {
                   set one with: millrace config set retention.ms=604800000 --topic %s""".formatted(held.getFirst().group(), name));
     }
 
-    /// Partitions with a leader. ListOffsets for any other one would only end with the timeout.
-    private Set<TopicPartition> partitionsWithLeader(TopicDescription topic) {
-        return topic.partitions().stream()
-                .filter(TopicQueries::hasLeader)
-                .map(partition -> new TopicPartition(name, partition.partition()))
-                .collect(Collectors.toSet());
-    }
-
-    private static Map<TopicPartition, OffsetSpec> offsetSpecs(Set<TopicPartition> partitions, OffsetSpec spec) {
-        return partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> spec));
-    }
-
-    private Row row(
-            TopicPartitionInfo partition,
-            Set<TopicPartition> led,
-            ListOffsetsResult earliest,
-            ListOffsetsResult latest,
-            Map<TopicPartition, Long> sizes)
-            throws Exception {
-        var id = new TopicPartition(name, partition.partition());
-        boolean hasLeader = led.contains(id);
-        return new Row(
-                partition.partition(),
-                hasLeader ? partition.leader().id() : null,
-                TopicQueries.nodeIds(partition.replicas()),
-                TopicQueries.nodeIds(partition.isr()),
-                hasLeader ? offset(earliest, id) : null,
-                hasLeader ? offset(latest, id) : null,
-                sizes.get(id));
-    }
-
-    private static @Nullable Long offset(ListOffsetsResult offsets, TopicPartition partition) throws Exception {
-        try {
-            return await(offsets.partitionResult(partition)).offset();
-        } catch (ApiException _) {
-            // The leader changed or does not respond: show the rest of the topic.
-            return null;
-        }
-    }
-
-    /// Bytes on disk by partition, as reported by its leader.
-    private Map<TopicPartition, Long> sizes(Admin admin, TopicDescription topic) throws Exception {
-        var leaders = new HashMap<TopicPartition, Integer>();
-        topic.partitions().stream()
-                .filter(TopicQueries::hasLeader)
-                .forEach(p -> leaders.put(
-                        new TopicPartition(name, p.partition()), p.leader().id()));
-        var sizes = new HashMap<TopicPartition, Long>();
-        for (var broker : admin.describeLogDirs(new HashSet<>(leaders.values()))
-                .descriptions()
-                .entrySet()) {
-            try {
-                for (var logDir : await(broker.getValue()).values()) {
-                    logDir.replicaInfos().forEach((partition, replica) -> {
-                        if (broker.getKey().equals(leaders.get(partition)) && !replica.isFuture()) {
-                            sizes.put(partition, replica.size());
-                        }
-                    });
-                }
-            } catch (ApiException _) {
-                // Not authorized, or no response: the sizes are printed as unknown.
-            }
-        }
-        return sizes;
-    }
-
     private void printText(
-            TopicDescription topic,
+            MetadataResponseTopic topic,
             List<Row> rows,
             List<ReplicaMove> moves,
             List<HeldRecords> held,
-            List<ConfigEntry> configs) {
+            List<Setting> configs) {
         out().println("topic       " + topic.name() + (topic.isInternal() ? " (internal)" : ""));
         out().println("id          " + topic.topicId());
         out().println("partitions  " + rows.size());
-        out().println("replicas    " + TopicQueries.replicationFactor(topic));
+        out().println("replicas    " + TopicMetadata.replicationFactor(topic));
         var source = configs.stream()
                 .filter(entry -> entry.name().equals(ViewSettings.SOURCE.name()))
                 .findFirst();
@@ -233,17 +156,16 @@ final class TopicDescribe extends AdminCommand {
         if (configs.isEmpty()) return;
         out().println("");
         var settings = new Table("CONFIG", "VALUE", "SOURCE");
-        configs.forEach(
-                entry -> settings.addRow(entry.name(), ConfigTarget.format(entry), ConfigTarget.sourceName(entry)));
+        configs.forEach(entry -> settings.addRow(entry.name(), entry.value(), entry.source()));
         print(settings);
     }
 
     private void printJson(
-            TopicDescription topic,
+            MetadataResponseTopic topic,
             List<Row> rows,
             List<ReplicaMove> moves,
             List<HeldRecords> held,
-            List<ConfigEntry> configs) {
+            List<Setting> configs) {
         print(Json.object(
                 "name", topic.name(),
                 "id", topic.topicId().toString(),
@@ -277,7 +199,7 @@ final class TopicDescribe extends AdminCommand {
                                 .map(entry -> Json.object(
                                         "name", entry.name(),
                                         "value", entry.value(),
-                                        "source", ConfigTarget.sourceName(entry)))
+                                        "source", entry.source()))
                                 .toList()));
     }
 

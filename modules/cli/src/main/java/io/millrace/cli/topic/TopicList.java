@@ -3,15 +3,11 @@ package io.millrace.cli.topic;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TopicViews;
+import io.millrace.client.topic.TopicMetadata;
+import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
-import java.util.List;
-import java.util.Map;
+import java.util.ArrayList;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,49 +23,36 @@ final class TopicList extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var names = await(
-                admin.listTopics(new ListTopicsOptions().listInternal(internal)).names());
-        var topics = TopicQueries.describeExisting(admin, names);
-        var views = TopicViews.find(
-                admin, topics.stream().map(TopicDescription::name).toList());
-        if (json) {
-            var listed = topics.stream()
-                    .map(topic -> Json.object(
-                            "name", topic.name(),
-                            "id", topic.topicId().toString(),
-                            "partitions", topic.partitions().size(),
-                            "replicas", TopicQueries.replicationFactor(topic),
-                            "internal", topic.isInternal(),
-                            "viewOf", source(views, topic)))
-                    .toList();
-            print(Json.object("topics", listed));
-            return ExitCode.OK;
+        var views = ViewDefinition.all(kafka());
+        var table = views.isEmpty()
+                ? new Table("TOPIC", "PARTITIONS", "REPLICAS")
+                : new Table("TOPIC", "PARTITIONS", "REPLICAS", "VIEW OF");
+        var documents = new ArrayList<Object>();
+        for (var topic : TopicMetadata.all(kafka())) {
+            if (topic.isInternal() && !internal) continue;
+            int partitions = topic.partitions().size();
+            int replicas = TopicMetadata.replicationFactor(topic);
+            var view = views.get(topic.name());
+            var source = view == null ? null : view.source();
+            documents.add(Json.object(
+                    "name",
+                    topic.name(),
+                    "id",
+                    topic.topicId().toString(),
+                    "partitions",
+                    partitions,
+                    "replicas",
+                    replicas,
+                    "internal",
+                    topic.isInternal(),
+                    "viewOf",
+                    source));
+            if (views.isEmpty()) table.addRow(topic.name(), partitions, replicas);
+            else table.addRow(topic.name(), partitions, replicas, source);
         }
-        if (topics.isEmpty()) {
-            note("no topics yet; create one with: millrace topic create NAME");
-            return ExitCode.OK;
-        }
-        print(views.isEmpty() ? table(topics) : tableWithViews(topics, views));
+        if (json) print(Json.object("topics", documents));
+        else if (documents.isEmpty()) note("no topics yet; create one with: millrace topic create NAME");
+        else print(table);
         return ExitCode.OK;
-    }
-
-    private static Table table(List<TopicDescription> topics) {
-        var table = new Table("TOPIC", "PARTITIONS", "REPLICAS");
-        topics.forEach(
-                topic -> table.addRow(topic.name(), topic.partitions().size(), TopicQueries.replicationFactor(topic)));
-        return table;
-    }
-
-    private static Table tableWithViews(List<TopicDescription> topics, Map<String, TopicViews.Definition> views) {
-        var table = new Table("TOPIC", "PARTITIONS", "REPLICAS", "VIEW OF");
-        topics.forEach(topic -> table.addRow(
-                topic.name(), topic.partitions().size(), TopicQueries.replicationFactor(topic), source(views, topic)));
-        return table;
-    }
-
-    /// Null if the topic is not a view.
-    private static @Nullable String source(Map<String, TopicViews.Definition> views, TopicDescription topic) {
-        var view = views.get(topic.name());
-        return view == null ? null : view.source();
     }
 }

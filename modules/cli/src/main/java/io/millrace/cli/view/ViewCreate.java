@@ -2,20 +2,19 @@ package io.millrace.cli.view;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TopicViews;
-import io.millrace.config.ViewSettings;
+import io.millrace.client.ClientException;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.CreateTopics;
+import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
 import io.millrace.model.filter.HeaderFilter;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.errors.TopicExistsException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -45,6 +44,9 @@ final class ViewCreate extends AdminCommand {
     @Option(names = "--if-not-exists", description = "Succeed without changing anything if the same view exists.")
     private boolean ifNotExists;
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
         if (HeaderFilter.parse(filter) instanceof HeaderFilter.Result.Invalid(var message))
@@ -53,14 +55,15 @@ final class ViewCreate extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var view = new NewTopic(name, Optional.empty(), Optional.empty())
-                .configs(Map.of(ViewSettings.SOURCE.name(), source, ViewSettings.FILTER.name(), filter));
+        var wanted = new ViewDefinition(source, filter);
         boolean isCreated = true;
         try {
-            await(admin.createTopics(List.of(view)).all());
-        } catch (TopicExistsException e) {
-            var wanted = new TopicViews.Definition(source, filter);
-            boolean isSame = wanted.equals(TopicViews.find(admin, List.of(name)).get(name));
+            if (!dryRun.run(this, Plan.of(new CreateTopics(wanted.named(name))))) return ExitCode.OK;
+        } catch (ClientException e) {
+            if (e.is(Errors.UNKNOWN_TOPIC_OR_PARTITION))
+                throw TopicQueries.notFound(source, TopicQueries.topicNames(admin));
+            if (!e.is(Errors.TOPIC_ALREADY_EXISTS)) throw e;
+            boolean isSame = wanted.equals(ViewDefinition.find(kafka(), name));
             if (!ifNotExists || !isSame)
                 throw new CommandException(
                         ExitCode.FAILED,
@@ -68,8 +71,6 @@ final class ViewCreate extends AdminCommand {
                         "see it with: millrace topic describe " + name,
                         e);
             isCreated = false;
-        } catch (UnknownTopicOrPartitionException _) {
-            throw TopicQueries.notFound(source, TopicQueries.topicNames(admin));
         }
         if (json) print(Json.object("name", name, "from", source, "where", filter, "created", isCreated));
         else

@@ -2,7 +2,10 @@ package io.millrace.cli.view;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.DeleteTopics;
 import io.millrace.json.Json;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -23,11 +26,14 @@ final class ViewDelete extends AdminCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public int execute(Admin admin) throws Exception {
         var view = ViewDescribe.require(admin, name);
-        confirmation.require(context(), "Delete the view %s? The records stay in %s.".formatted(name, view.source()));
-        await(admin.deleteTopics(List.of(name)).all());
+        var question = "Delete the view %s? The records stay in %s.".formatted(name, view.source());
+        if (!dryRun.run(this, Plan.of(new DeleteTopics(List.of(name))), confirmation, question)) return ExitCode.OK;
         if (json) print(Json.object("deleted", List.of(name)));
         else out().println("deleted " + name);
         return ExitCode.OK;

@@ -1,12 +1,12 @@
 package io.millrace.cli.view;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TopicViews;
+import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
-import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -26,9 +26,9 @@ final class ViewDescribe extends AdminCommand {
     private String name = "";
 
     /// @throws CommandException when there is no view of that name
-    static TopicViews.Definition require(Admin admin, String name) throws Exception {
+    static ViewDefinition require(Admin admin, String name) throws Exception {
         TopicQueries.describe(admin, name);
-        var view = TopicViews.find(admin, List.of(name)).get(name);
+        var view = ViewDefinition.find(ClusterAdmin.kafka(admin), name);
         if (view != null) return view;
         throw CommandException.notFound(
                 name + " is a topic and not a view", "list the views: millrace topic view list");

@@ -3,8 +3,7 @@ package io.millrace.cli.view;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.TopicQueries;
-import io.millrace.cli.query.TopicViews;
+import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
@@ -18,7 +17,7 @@ final class ViewList extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var views = TopicViews.find(admin, TopicQueries.topicNames(admin));
+        var views = ViewDefinition.all(kafka());
         if (json) {
             print(Json.object(
                     "views",

@@ -47,7 +47,7 @@ public record TransactionList(List<Transaction> transactions, int omitted, List<
     }
 
     /// Asks all nodes that are not fenced.
-    public static TransactionList of(KafkaSession kafka) throws InterruptedException {
+    public static TransactionList of(KafkaSession kafka) throws IOException, InterruptedException {
         var nodes = NodeRequests.unfencedNodes(kafka);
         var lists = NodeRequests.sendToAll(nodes, node -> ofNode(kafka, node));
         return new TransactionList(

@@ -3,15 +3,20 @@ package io.millrace.client.config;
 import io.millrace.client.Call;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigSource;
 import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -38,12 +43,45 @@ public record Setting(String name, @Nullable String value, String source, String
     public static final String GROUP = "group";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
+    private static final int TOPICS_PER_REQUEST = 500;
 
     /// The settings of a topic by name; empty if the client may not see them.
     public static Optional<List<Setting>> ofTopic(RequestSender kafka, String topic)
             throws IOException, InterruptedException {
         return describe(kafka, kafka.nodeId(), ConfigResource.Kind.TOPIC, topic, TIMEOUT);
+    }
+
+    /// The settings of many topics, by topic. Topics that do not exist, or whose settings the client may not see, are
+    /// left out.
+    ///
+    /// @param names of the wanted settings; null for all
+    public static SortedMap<String, List<Setting>> ofTopics(
+            RequestSender kafka, Collection<String> topics, @Nullable List<String> names)
+            throws IOException, InterruptedException {
+        var settings = new TreeMap<String, List<Setting>>();
+        for (var batch : topics.stream()
+                .gather(Gatherers.windowFixed(TOPICS_PER_REQUEST))
+                .toList()) {
+            var request = new DescribeConfigsRequestData().setIncludeSynonyms(true);
+            for (var topic : batch)
+                request.resources()
+                        .add(new DescribeConfigsResource()
+                                .setResourceType((byte) ConfigResource.Kind.TOPIC.code())
+                                .setResourceName(topic)
+                                .setConfigurationKeys(names));
+            for (var result : kafka.send(Call.of(request)).results())
+                if (result.errorCode() == Errors.NONE.code())
+                    settings.put(
+                            result.resourceName(),
+                            result.configs().stream().map(Setting::of).toList());
+        }
+        return settings;
+    }
+
+    /// The value of a setting in a list; empty if it is missing or secret.
+    public static String valueIn(List<Setting> settings, ConfigKey<?> key) {
+        for (var setting : settings) if (setting.name.equals(key.name()) && setting.value != null) return setting.value;
+        return "";
     }
 
     /// The settings of a node; empty if the client may not see them.
@@ -112,8 +150,10 @@ public record Setting(String name, @Nullable String value, String source, String
                 .setResources(
                         new AlterConfigsResourceCollection(List.of(resource).iterator()));
         // a node changes only its own settings
-        int node = kind == ConfigResource.Kind.BROKER ? Integer.parseInt(name) : kafka.nodeId();
-        return kafka.send(node, Call.of(request), CHANGE_TIMEOUT).responses().getFirst();
+        var response = kind == ConfigResource.Kind.BROKER
+                ? kafka.send(Integer.parseInt(name), Call.of(request), kafka.timeout())
+                : kafka.send(Call.of(request));
+        return response.responses().getFirst();
     }
 
     private static Setting of(DescribeConfigsResourceResult entry) {

@@ -7,17 +7,18 @@ import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.protocol.Errors;
 
-/// Deletes topics with their records and views, in this order.
+/// Deletes topics with their records and views, with one request.
 public record DeleteTopics(List<String> topics) implements Step {
 
     @Override
     public String description() {
-        return topics.stream().map(topic -> "delete topic " + topic).collect(Collectors.joining("\n"));
+        return Step.lines("delete topic ", topics);
     }
 
     @Override
@@ -29,12 +30,16 @@ public record DeleteTopics(List<String> topics) implements Step {
 
     @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
-        for (var topic : topics) {
-            var request = new DeleteTopicsRequestData()
-                    .setTimeoutMs(kafka.timeoutMs())
-                    .setTopics(List.of(new DeleteTopicState().setName(topic)));
-            for (var result : kafka.send(Call.of(request)).responses())
-                ClientException.check(result.errorCode(), result.errorMessage(), "topic " + topic);
+        var left = new LinkedHashSet<>(topics);
+        // a quota may allow only a part of the request
+        while (!left.isEmpty()) {
+            var request = new DeleteTopicsRequestData().setTimeoutMs(kafka.timeoutMs());
+            for (var topic : left) request.topics().add(new DeleteTopicState().setName(topic));
+            var results = kafka.send(Call.of(request)).responses();
+            boolean hasProgress = left.removeIf(topic -> results.find(topic).errorCode() == Errors.NONE.code());
+            for (var result : results)
+                if (!hasProgress || result.errorCode() != Errors.THROTTLING_QUOTA_EXCEEDED.code())
+                    ClientException.check(result.errorCode(), result.errorMessage(), "topic " + result.name());
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.millrace.client.topic;
 
 import io.millrace.client.Call;
-import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
+import io.millrace.client.RequestSender;
 import io.millrace.model.retention.HeldRecords;
 import io.millrace.wire.HeldRecordsField;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class PartitionSizes {
     private PartitionSizes() {}
 
     /// The sizes of these topics.
-    public static PartitionSizes of(KafkaSession kafka, Collection<MetadataResponseTopic> topics)
+    public static PartitionSizes of(RequestSender kafka, Collection<MetadataResponseTopic> topics)
             throws InterruptedException {
         var leaders = new TreeMap<Integer, DescribableLogDirTopicCollection>();
         for (var topic : topics)
@@ -68,6 +68,7 @@ public final class PartitionSizes {
         for (var directory : response.results())
             for (var topic : directory.topics())
                 for (var partition : topic.partitions()) {
+                    if (partition.isFutureKey()) continue;
                     sizes.computeIfAbsent(topic.name(), _ -> new HashMap<>())
                             .put(partition.partitionIndex(), partition.partitionSize());
                     HeldRecordsField.read(partition)

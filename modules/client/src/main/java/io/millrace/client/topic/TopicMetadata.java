@@ -30,6 +30,13 @@ public final class TopicMetadata {
                 .toList();
     }
 
+    /// The number of replicas of the first partition.
+    public static int replicationFactor(MetadataResponseTopic topic) {
+        return topic.partitions().isEmpty()
+                ? 0
+                : topic.partitions().getFirst().replicaNodes().size();
+    }
+
     /// The topic, or the reason why there is none in its error code.
     ///
     /// @param mayCreate whether the cluster may create the topic, if it does that at the first use

@@ -128,18 +128,26 @@ async function showSettings(content, name, summary, {signal, fail}) {
       await refresh();
     },
   });
-  const addPartitions = () => openDialog({
+  const movedKeys = h('p', {role: 'status'});
+  const preview = async count => {
+    const plan = await send('PATCH', path`topics/${name}`, {query: {dry_run: true}, body: {num_partitions: count}})
+      .catch(error => ({warnings: [error.message]}));
+    movedKeys.textContent = plan.warnings.map(warning => `With ${count} partitions: ${warning}.`).join(' ');
+  };
+  const addPartitions = () => preview(partitions + 1).then(() => openDialog({
     title: 'Add partitions',
     action: 'Add',
     content: [
-      h('p', null, 'Messages with the same key are then in another partition than older ones. Partitions cannot be removed.'),
-      field('Partitions', h('input', {name: 'partitions', type: 'number', min: partitions + 1, value: partitions + 1, required: true})),
+      h('p', null, 'Partitions cannot be removed.'),
+      field('Partitions', h('input', {name: 'partitions', type: 'number', min: partitions + 1, value: partitions + 1, required: true,
+        input: event => event.target.validity.valid && preview(Number(event.target.value))})),
+      movedKeys,
     ],
     submit: async values => {
       await send('PATCH', path`topics/${name}`, {body: {num_partitions: Number(values.partitions)}});
       await refresh();
     },
-  });
+  }));
   const remove = () => openDialog({
     title: `Delete ${name}?`,
     action: 'Delete',

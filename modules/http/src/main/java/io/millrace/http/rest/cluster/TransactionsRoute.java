@@ -4,6 +4,7 @@ import io.millrace.client.cluster.TransactionList;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonOutput;
+import java.io.IOException;
 import java.util.Locale;
 
 /// `GET /api/v1/transactions`: the transactional producers, with their latest transaction.
@@ -12,7 +13,7 @@ public final class TransactionsRoute {
     private TransactionsRoute() {}
 
     /// Lists those that the user may describe.
-    public static RestResponse list(RestRequest request) throws InterruptedException {
+    public static RestResponse list(RestRequest request) throws IOException, InterruptedException {
         var list = TransactionList.of(request.kafka());
         long nowMs = System.currentTimeMillis();
         return RestResponse.json(200, out -> {

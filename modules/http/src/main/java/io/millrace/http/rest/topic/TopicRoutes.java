@@ -75,7 +75,6 @@ public final class TopicRoutes {
     /// @param topic empty if the client may change, but not describe it
     static void writeChanged(
             String name, Optional<MetadataResponseTopic> topic, Optional<List<Setting>> settings, JsonOutput out) {
-        out.startObject();
         topic.ifPresentOrElse(
                 found -> {
                     writeSummary(found, out);
@@ -86,22 +85,18 @@ public final class TopicRoutes {
                     }
                     out.endArray();
                 },
-                () -> out.field("name", name));
+                () -> out.field("name", name).field("topic", name));
         writeConfig(settings, out);
-        out.endObject();
     }
 
     private static void writeSummary(MetadataResponseTopic topic, JsonOutput out) {
         var partitions = topic.partitions();
         out.field("name", topic.name())
+                .field("topic", topic.name())
                 .field("topic_id", topic.topicId().toString())
                 .field("internal", topic.isInternal())
                 .field("num_partitions", partitions.size())
-                .field(
-                        "replication_factor",
-                        partitions.isEmpty()
-                                ? 0
-                                : partitions.getFirst().replicaNodes().size());
+                .field("replication_factor", TopicMetadata.replicationFactor(topic));
     }
 
     private static void writeReplicas(MetadataResponsePartition partition, JsonOutput out) {

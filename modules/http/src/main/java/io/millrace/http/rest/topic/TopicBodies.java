@@ -1,5 +1,6 @@
 package io.millrace.http.rest.topic;
 
+import io.millrace.client.topic.TopicSpec;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.json.JsonFields;
@@ -7,48 +8,42 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a client wants a topic to be. A field that is missing leaves the default, or the present state.
-///
-/// @param name       empty if the path has it
-/// @param partitions [#UNCHANGED] if it is missing
-/// @param replicas   the number of replicas of each partition; [#UNCHANGED] if it is missing
-/// @param config     the settings of the topic itself; null resets one to its default
-record TopicSpec(String name, int partitions, int replicas, Map<String, @Nullable String> config) {
-
-    /// Kafka's number for a default.
-    static final int UNCHANGED = -1;
+/// Reads the bodies of requests that create and change topics.
+final class TopicBodies {
 
     private static final String NEW_TOPIC = "for example {\"name\": \"orders\", \"num_partitions\": 3,"
             + " \"replication_factor\": 3, \"config\": {\"retention.ms\": 3600000}}";
     private static final String CHANGE =
             "for example {\"num_partitions\": 6, \"config\": {\"retention.ms\": 3600000, \"cleanup.policy\": null}}";
 
+    private TopicBodies() {}
+
     /// The body of a request that creates a topic.
     static TopicSpec parseNew(byte[] body) throws Problem {
         return RequestJson.parse(body, NEW_TOPIC, json -> {
-            var spec = read(json, true);
+            var spec = read(json, "", true);
             if (spec.name().isEmpty()) throw json.invalid("the name of the topic is missing");
             return spec;
         });
     }
 
     /// The body of a request that changes a topic.
-    static TopicSpec parseChange(byte[] body) throws Problem {
-        return RequestJson.parse(body, CHANGE, json -> read(json, false));
+    static TopicSpec parseChange(String topic, byte[] body) throws Problem {
+        return RequestJson.parse(body, CHANGE, json -> read(json, topic, false));
     }
 
-    private static TopicSpec read(JsonFields<Problem> json, boolean isNew) throws Problem {
-        var topic = "";
-        int partitions = UNCHANGED;
-        int replicas = UNCHANGED;
+    private static TopicSpec read(JsonFields<Problem> json, String path, boolean isNew) throws Problem {
+        var topic = path;
+        Integer partitions = null;
+        Integer replicas = null;
         var config = new LinkedHashMap<String, @Nullable String>();
         for (var name = json.nextField(); name != null; name = json.nextField()) {
             if (!isNew && name.equals("replication_factor"))
                 throw Problem.invalid(
                         "the number of replicas cannot be changed here", "see millrace topic alter --replicas");
-            if (!isNew && name.equals("name")) throw json.invalid("a topic keeps its name");
+            if (!isNew && (name.equals("name") || name.equals("topic"))) throw json.invalid("a topic keeps its name");
             switch (name) {
-                case "name" -> topic = json.text();
+                case "name", "topic" -> topic = json.text();
                 case "num_partitions" -> partitions = count(json, Integer.MAX_VALUE);
                 case "replication_factor" -> replicas = count(json, Short.MAX_VALUE);
                 case "config" -> readConfig(json, config);
@@ -58,8 +53,8 @@ record TopicSpec(String name, int partitions, int replicas, Map<String, @Nullabl
         return new TopicSpec(topic, partitions, replicas, config);
     }
 
-    private static int count(JsonFields<Problem> json, int max) throws Problem {
-        return json.isNull() ? UNCHANGED : (int) json.number(max);
+    private static @Nullable Integer count(JsonFields<Problem> json, int max) throws Problem {
+        return json.isNull() ? null : Integer.valueOf((int) json.number(max));
     }
 
     private static void readConfig(JsonFields<Problem> json, Map<String, @Nullable String> config) throws Problem {

@@ -2,6 +2,7 @@ package io.millrace.http.rest.topic;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.http.rest.route.Problem;
@@ -9,16 +10,16 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class TopicSpecTest {
+class TopicBodiesTest {
 
     @Test
     void settingsMayHaveAnyScalarType() throws Problem {
-        var spec = TopicSpec.parseNew("""
+        var spec = TopicBodies.parseNew("""
             {"name": "orders", "num_partitions": null, "replication_factor": 3,
              "config": {"retention.ms": 9223372036854775807, "preallocate": true, "cleanup.policy": "compact"}}
             """.getBytes(UTF_8));
         assertEquals("orders", spec.name());
-        assertEquals(TopicSpec.UNCHANGED, spec.partitions());
+        assertNull(spec.partitions());
         assertEquals(3, spec.replicas());
         assertEquals(
                 List.of("9223372036854775807", "true", "compact"),
@@ -27,7 +28,7 @@ class TopicSpecTest {
 
     @Test
     void aChangeResetsSettingsWithNull() throws Problem {
-        var spec = TopicSpec.parseChange("{\"config\": {\"retention.ms\": null}}".getBytes(UTF_8));
+        var spec = TopicBodies.parseChange("orders", "{\"config\": {\"retention.ms\": null}}".getBytes(UTF_8));
         assertEquals(Collections.singletonMap("retention.ms", null), spec.config());
     }
 
@@ -47,7 +48,7 @@ class TopicSpecTest {
                 "{\"name\": \"a\", \"replication_factor\": 99999999999999999999}",
                 "{\"name\": \"a\", \"config\": []}",
                 "{\"name\": \"a\", \"config\": {\"a\": {}}}")) {
-            var problem = assertThrows(Problem.class, () -> TopicSpec.parseNew(body.getBytes(UTF_8)), body);
+            var problem = assertThrows(Problem.class, () -> TopicBodies.parseNew(body.getBytes(UTF_8)), body);
             assertEquals(400, problem.status(), body);
         }
     }

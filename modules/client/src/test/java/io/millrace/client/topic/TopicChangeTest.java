@@ -1,0 +1,33 @@
+package io.millrace.client.topic;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TopicChangeTest {
+
+    @ParameterizedTest
+    @CsvSource({"1, 2", "3, 4", "4, 6", "6, 12", "10, 11", "4, 100"})
+    void theShareOfMovedKeysIsThatOfKafkasProducer(int from, int to) {
+        long moved = IntStream.range(0, 10_000)
+                .mapToObj(number -> ("key-" + number).getBytes(StandardCharsets.UTF_8))
+                .filter(key ->
+                        BuiltInPartitioner.partitionForKey(key, from) != BuiltInPartitioner.partitionForKey(key, to))
+                .count();
+        assertEquals(moved / 100.0, (double) TopicChange.movedKeysPercent(from, to), 2);
+    }
+
+    @Test
+    void aRepeatedChangeLeavesOutThePartitionsThatExist() {
+        assertEquals(
+                List.of("change topic orders: replication.factor=3"),
+                TopicChange.plan(new TopicSpec("orders", 6, 3, Map.of()), 6).descriptions());
+    }
+}
