@@ -35,7 +35,7 @@ final class QueueAlter extends QueueCommand {
         QueueChanges.alter(kafka, name, options.settings());
         var queue = new QueueQueries(kafka).describe(name);
         if (json) {
-            print(QueueJson.description(queue, System.currentTimeMillis()));
+            print(documents().description(queue));
         } else {
             out().println("changed queue " + name);
             QueueText.settings(queue).forEach(out()::println);

@@ -2,8 +2,9 @@ package io.millrace.cli.queue;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
-import io.millrace.cli.command.NodeConnections;
+import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
+import io.millrace.client.queue.QueueDocuments;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Parameters;
 
@@ -16,9 +17,11 @@ abstract class QueueCommand extends AdminCommand {
     @Override
     public final int execute(Admin admin) throws Exception {
         if (name.isEmpty()) throw CommandException.usage("the name of the queue is empty");
-        try (var nodes = NodeConnections.of(admin)) {
-            return execute(nodes);
-        }
+        return execute(kafka());
+    }
+
+    static QueueDocuments documents() {
+        return new QueueDocuments(FieldNames.CAMEL_CASE, System.currentTimeMillis());
     }
 
     /// Does the work of the command, and returns one of [ExitCode].

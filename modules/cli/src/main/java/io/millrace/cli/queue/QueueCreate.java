@@ -58,7 +58,7 @@ final class QueueCreate extends QueueCommand {
         var result = QueueCreation.create(kafka, wanted);
         var queue = new QueueQueries(kafka).describe(name);
         if (json) {
-            var tree = QueueJson.description(queue, System.currentTimeMillis());
+            var tree = documents().description(queue);
             tree.put("created", result.isNew());
             print(tree);
         } else {

@@ -31,7 +31,7 @@ final class QueueDescribe extends QueueCommand {
         var queue = new QueueQueries(kafka).describe(name);
         long nowMs = System.currentTimeMillis();
         if (json) {
-            print(QueueJson.description(queue, nowMs));
+            print(documents().description(queue));
             return ExitCode.OK;
         }
         out().println(QueueText.line("queue", name));

@@ -4,11 +4,9 @@ import static io.millrace.cli.queue.QueueText.known;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.cli.command.Table;
 import io.millrace.client.queue.QueueDescription;
 import io.millrace.client.queue.QueueQueries;
-import io.millrace.json.Json;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
@@ -27,20 +25,10 @@ final class QueueList extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        QueueQueries.Listing listing;
-        try (var nodes = NodeConnections.of(admin)) {
-            listing = new QueueQueries(nodes).list();
-        }
+        var listing = new QueueQueries(kafka()).list();
         long nowMs = System.currentTimeMillis();
         var queues = listing.queues();
-        if (json)
-            print(Json.object(
-                    "queues",
-                    queues.stream()
-                            .map(queue -> QueueJson.summary(queue, nowMs))
-                            .toList(),
-                    "silentNodes",
-                    listing.silentNodes()));
+        if (json) print(QueueCommand.documents().listing(listing));
         else if (queues.isEmpty()) noteWithCommand("no queues; create one with: millrace queue create NAME");
         else printText(queues, nowMs);
         for (int node : listing.silentNodes())

@@ -1,13 +1,25 @@
 package io.millrace.client.queue;
 
+import io.millrace.client.FieldNames;
 import io.millrace.model.DeliveryStall;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// What holds a queue up, and in which partitions of a topic.
 public record QueueStall(DeliveryStall reason, String topic, List<Integer> partitions) {
+
+    public Map<String, @Nullable Object> toJson(FieldNames names) {
+        return names.object()
+                .put("reason", reason.label())
+                .put("topic", topic)
+                .put("partitions", partitions)
+                .put("cause", reason.cause())
+                .put("advice", reason.advice())
+                .values();
+    }
 
     /// One for each reason and topic.
     public static List<QueueStall> of(List<QueuePartition> partitions) {

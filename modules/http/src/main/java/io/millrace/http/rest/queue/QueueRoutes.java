@@ -1,8 +1,10 @@
 package io.millrace.http.rest.queue;
 
+import io.millrace.client.FieldNames;
 import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueDeletion;
+import io.millrace.client.queue.QueueDocuments;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.http.rest.deadletter.RedriveRoute;
 import io.millrace.http.rest.route.Problem;
@@ -22,16 +24,11 @@ public final class QueueRoutes {
 
     /// `GET queues`: all share groups, with their messages by state.
     public static RestResponse list(RestRequest request) throws IOException, InterruptedException {
-        var listing = new QueueQueries(request.kafka()).list();
-        long nowMs = System.currentTimeMillis();
-        return RestResponse.json(200, out -> {
-            out.startObject().startArray("queues");
-            for (var queue : listing.queues()) {
-                QueueWriter.writeSummary(queue, nowMs, out.startObject());
-                out.endObject();
-            }
-            out.endArray().field("silent_nodes", listing.silentNodes()).endObject();
-        });
+        return RestResponse.ofTree(200, documents().listing(new QueueQueries(request.kafka()).list()));
+    }
+
+    private static QueueDocuments documents() {
+        return new QueueDocuments(FieldNames.SNAKE_CASE, System.currentTimeMillis());
     }
 
     /// `POST queues`: 201 for a new queue, 200 if it existed with these settings.
@@ -58,12 +55,9 @@ public final class QueueRoutes {
 
     private static RestResponse described(RestRequest request, String name, int status, List<String> warnings)
             throws IOException, InterruptedException {
-        var queue = new QueueQueries(request.kafka()).describe(name);
-        return RestResponse.json(status, out -> {
-            QueueWriter.writeDescription(queue, System.currentTimeMillis(), out.startObject());
-            if (!warnings.isEmpty()) QueueWriter.writeTexts(warnings, out.startArray("warnings"));
-            out.endObject();
-        });
+        var tree = documents().description(new QueueQueries(request.kafka()).describe(name));
+        if (!warnings.isEmpty()) tree.put("warnings", warnings);
+        return RestResponse.ofTree(status, tree);
     }
 
     /// `DELETE queues/{queue}`
@@ -72,12 +66,9 @@ public final class QueueRoutes {
         boolean isPreview = request.flag("dry_run", false);
         var deletion = QueueDeletion.prepare(request.kafka(), name);
         if (!isPreview) deletion.run();
-        return RestResponse.json(200, out -> {
-            out.startObject().field("name", name).field("dry_run", isPreview);
-            QueueWriter.writeTexts(deletion.deletedTopics(), out.startArray("deleted_topics"));
-            QueueWriter.writeTexts(deletion.keptTopics(), out.startArray("kept_topics"));
-            out.endObject();
-        });
+        var fields = FieldNames.SNAKE_CASE.object().put("name", name).put("dry_run", isPreview);
+        fields.put("deleted_topics", deletion.deletedTopics()).put("kept_topics", deletion.keptTopics());
+        return RestResponse.ofTree(200, fields.values());
     }
 
     /// `POST queues/{queue}/purge`
