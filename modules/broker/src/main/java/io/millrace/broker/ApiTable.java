@@ -82,6 +82,8 @@ import io.millrace.queue.delivery.DeliveryCountsHandler;
 import io.millrace.queue.delivery.ShareAcknowledgeHandler;
 import io.millrace.queue.delivery.ShareFetchHandler;
 import io.millrace.queue.retention.GroupPositionsHandler;
+import io.millrace.queue.retention.TopicUseHandler;
+import io.millrace.queue.sharestate.DeadLetterTopicHandler;
 import io.millrace.queue.sharestate.ShareStateHandlers;
 import io.millrace.request.AccessDecisions;
 import io.millrace.request.ApiHandler;
@@ -348,14 +350,17 @@ public final class ApiTable {
                 0,
                 1,
                 new ShareGroupLevelCheck<>(new DeliveryCountsHandler(
-                        new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds()),
+                        new TopicUseHandler(
+                                new DescribeShareGroupOffsetsHandler(groups, shareStore, groups.partitionEnds()),
+                                context.configs()),
                         shareRequests,
                         shareStore)));
         register(
                 ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
                 0,
                 0,
-                new ShareGroupLevelCheck<>(new AlterShareGroupOffsetsHandler(groups, shareStore)));
+                new ShareGroupLevelCheck<>(new DeadLetterTopicHandler(
+                        new AlterShareGroupOffsetsHandler(groups, shareStore), context.deadLetterTopics())));
         register(
                 ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
                 0,

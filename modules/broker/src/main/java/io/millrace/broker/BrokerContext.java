@@ -99,7 +99,11 @@ public record BrokerContext(
 
     /// Creates the writer for the dead-letter topics of share groups. Called once.
     DeadLetters deadLetters() {
-        return shares.deadLetters(new DeadLetterTopics(quorum, metadataBarrier(), configs, newIds));
+        return shares.deadLetters(deadLetterTopics());
+    }
+
+    DeadLetterTopics deadLetterTopics() {
+        return new DeadLetterTopics(quorum, metadataBarrier(), configs, newIds);
     }
 
     boolean mayDeleteTopics() {

@@ -18,6 +18,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.wire.FirstUse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -110,7 +111,8 @@ public final class AutoTopicCreator {
                 refused.put(name, Errors.UNKNOWN_TOPIC_OR_PARTITION);
             } else {
                 countNewTopic(context);
-                newTopics.add(new NewTopic(name, newTopicId(), -1, -1, List.of(), settingsOf(context.image(), name)));
+                var id = FirstUse.mark(newTopicId());
+                newTopics.add(new NewTopic(name, id, -1, -1, List.of(), settingsOf(context.image(), name)));
             }
         }
         return newTopics.isEmpty() ? Promise.completed(refused) : createAll(context.shard(), newTopics, refused);

@@ -80,7 +80,8 @@ final class CopiedRecordsSteps {
     private void aTenantHasAQueueWithDeadLetters() {
         gamma.expect(403, "POST", "queues", "{\"name\": \"jobs\"}");
         var created = gamma.expect(201, "POST", "queues", "{\"name\": \"gamma.mails\", \"num_partitions\": 1}");
-        assertTrue(created.at("/warnings/0").asText().contains("with the first dead letter"), created::toString);
+        assertEquals(0, created.get("dead").asInt(-1), created::toString);
+        assertTrue(gamma.get("dlq/dlq.gamma.mails").get("dead_letters").isEmpty());
         write(gamma, "gamma.mails", "");
         QueueCommandsScenario.work(gamma, "gamma.mails", "reject");
         Await.until(

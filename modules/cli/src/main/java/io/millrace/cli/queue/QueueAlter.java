@@ -1,6 +1,7 @@
 package io.millrace.cli.queue;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.client.RequestSender;
 import io.millrace.client.queue.QueueChanges;
@@ -22,6 +23,9 @@ import picocli.CommandLine.Mixin;
 final class QueueAlter extends QueueCommand {
 
     @Mixin
+    private final DryRun dryRun = new DryRun();
+
+    @Mixin
     private final QueueOptions options = new QueueOptions();
 
     @Override
@@ -32,7 +36,7 @@ final class QueueAlter extends QueueCommand {
 
     @Override
     int execute(RequestSender kafka) throws Exception {
-        QueueChanges.alter(kafka, name, options.settings());
+        if (!dryRun.run(this, QueueChanges.plan(kafka, name, options.settings()))) return ExitCode.OK;
         var queue = new QueueQueries(kafka).describe(name);
         if (json) {
             print(documents().description(queue));

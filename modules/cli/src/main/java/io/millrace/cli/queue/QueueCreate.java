@@ -1,6 +1,7 @@
 package io.millrace.cli.queue;
 
 import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.client.RequestSender;
@@ -26,6 +27,9 @@ import picocli.CommandLine.Option;
             "JSON: as of queue describe, and \"created\""
         })
 final class QueueCreate extends QueueCommand {
+
+    @Mixin
+    private final DryRun dryRun = new DryRun();
 
     @Mixin
     private final QueueOptions options = new QueueOptions();
@@ -55,6 +59,10 @@ final class QueueCreate extends QueueCommand {
     @Override
     int execute(RequestSender kafka) throws Exception {
         var wanted = new NewQueue(name, topic, partitions, replicas, settings);
+        if (dryRun.isSet()) {
+            dryRun.run(this, QueueCreation.plan(kafka, wanted));
+            return ExitCode.OK;
+        }
         var result = QueueCreation.create(kafka, wanted);
         var queue = new QueueQueries(kafka).describe(name);
         if (json) {

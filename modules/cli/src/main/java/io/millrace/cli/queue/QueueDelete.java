@@ -1,6 +1,7 @@
 package io.millrace.cli.queue;
 
 import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.MissingRights;
 import io.millrace.client.ClientException;
@@ -27,6 +28,9 @@ import picocli.CommandLine.Option;
 final class QueueDelete extends QueueCommand {
 
     @Mixin
+    private final DryRun dryRun = new DryRun();
+
+    @Mixin
     private final Confirmation confirmation = new Confirmation();
 
     @Option(names = "--if-exists", description = "Succeed when the queue does not exist.")
@@ -43,8 +47,7 @@ final class QueueDelete extends QueueCommand {
             else note("nothing to delete");
             return ExitCode.OK;
         }
-        confirmation.require(context(), question(deletion.deletedTopics()));
-        deletion.run();
+        if (!dryRun.run(this, deletion.plan(), confirmation, question(deletion.deletedTopics()))) return ExitCode.OK;
         if (json) {
             printJson(true, deletion.deletedTopics(), deletion.keptTopics());
         } else {

@@ -2,11 +2,12 @@ package io.millrace.cli.queue;
 
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.MissingRights;
+import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
-import io.millrace.client.queue.QueueChanges;
-import io.millrace.json.Json;
+import io.millrace.client.queue.QueuePurging;
 import io.millrace.model.access.Operation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,14 +25,18 @@ import picocli.CommandLine.Mixin;
 final class QueuePurge extends QueueCommand {
 
     @Mixin
+    private final DryRun dryRun = new DryRun();
+
+    @Mixin
     private final Confirmation confirmation = new Confirmation();
 
     @Override
     int execute(RequestSender kafka) throws Exception {
-        confirmation.require(context(), "Drop all records of queue %s? No worker will get them.".formatted(name));
-        var purged = QueueChanges.purge(kafka, name);
+        var purged = QueuePurging.prepare(kafka, name);
+        var question = "Drop all records of queue %s? No worker will get them.".formatted(name);
+        if (!dryRun.run(this, purged.plan(), confirmation, question)) return ExitCode.OK;
         if (json) {
-            print(Json.object("name", name, "purged", purged.records(), "purgedDelayed", purged.delayed()));
+            print(purged.toJson(FieldNames.CAMEL_CASE));
         } else {
             var records = purged.records() == null ? "all records" : CountFormat.format(purged.records(), "record");
             out().println("purged %s and %s of %s"

@@ -1,13 +1,18 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.Call;
+import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
+import io.millrace.client.deadletter.RedriveProgress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -40,6 +45,30 @@ public record GroupListing(SortedMap<String, String> types, List<Integer> silent
             }
         }
         return new GroupListing(types, silent);
+    }
+
+    /// A group other than `queue` that has offsets in a topic.
+    ///
+    /// @throws ClientException if a node does not list its groups
+    Optional<String> otherReader(RequestSender kafka, String topic, String queue)
+            throws IOException, InterruptedException {
+        if (!silentNodes.isEmpty())
+            throw ClientException.refused(
+                    Errors.COORDINATOR_NOT_AVAILABLE, Optional.empty(), "the groups of topic " + topic);
+        for (var group : types.keySet()) {
+            if (group.equals(queue) || group.equals(RedriveProgress.groupOf(topic))) continue;
+            Map<String, ?> read = isOfOtherType(group)
+                    ? new CoordinatorRequests(group).committed(kafka, Map.of(), false)
+                    : QueueParts.begun(kafka, group);
+            if (read.containsKey(topic)) return Optional.of(group);
+        }
+        return Optional.empty();
+    }
+
+    GroupListing onlyShareGroups() {
+        var shared = new TreeMap<>(types);
+        shared.values().removeIf(type -> !type.equals(SHARE));
+        return new GroupListing(shared, silentNodes);
     }
 
     List<String> shareGroups() {

@@ -4,99 +4,113 @@ import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.config.ChangeSettings;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.plan.Step;
+import io.millrace.client.topic.DeleteTopics;
 import io.millrace.config.DeadLetterSettings;
-import io.millrace.config.GroupSettings;
-import io.millrace.config.TopicSettings;
+import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes a queue: its group with the settings, and the topics that it has for itself.
+/// Deletes a queue: the topics that it has for itself, and its group with the settings. Other topics stay, but no
+/// longer keep records for the queue.
 ///
-/// Other topics stay, but no longer keep records for the queue. A repeated deletion removes what an interrupted
-/// deletion or creation has left of a queue with a topic of its own.
-public final class QueueDeletion {
+/// The group is the last. Until then no finished record is delivered again, and a repeated deletion finds the rest.
+///
+/// @param deletedTopics are deleted with their records and views
+/// @param keptTopics    the topics of the queue that stay
+public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> keptTopics) {
 
-    private final RequestSender kafka;
-    private final QueueParts parts;
-    private final List<String> deletedTopics = new ArrayList<>();
-    private final Map<String, ResourceConfig> keptTopics = new TreeMap<>();
-
-    private QueueDeletion(RequestSender kafka, QueueParts parts) {
-        this.kafka = kafka;
-        this.parts = parts;
-    }
-
-    /// Finds out what would be deleted.
-    ///
     /// @throws ClientException if there is no such queue, or it has workers
     public static QueueDeletion prepare(RequestSender kafka, String name) throws IOException, InterruptedException {
         var parts = QueueParts.find(kafka, name);
-        boolean hasOwnTopic = parts.ownsAlone(ResourceConfig.ofTopic(kafka, name));
-        // `retention.consumers` also names consumer groups
+        // an interrupted creation leaves settings without a group
         if (parts.group() == null
-                && !(hasOwnTopic && parts.config().ownNames().contains(GroupSettings.SHARE_ISOLATION.name())))
+                && (!parts.isConfigured() || GroupListing.read(kafka).isOfOtherType(name)))
             throw new ClientException(new Failure.NoSuchQueue(name));
-        if (!parts.workers().isEmpty()) throw parts.hasWorkers("deleted");
-        var deletion = new QueueDeletion(kafka, parts);
-        deletion.findTopics(hasOwnTopic);
-        return deletion;
-    }
-
-    /// A dead-letter topic that somebody has chosen may serve other groups, too. The own topic is the last, since it
-    /// shows that something is left to delete.
-    private void findTopics(boolean hasOwnTopic) throws IOException, InterruptedException {
-        var deadLetters = parts.deadLetterTopic().orElse(null);
-        if (deadLetters != null && QueueTopic.find(kafka, deadLetters).exists()) {
-            boolean isChosen =
-                    !parts.config().isKnown() || parts.config().ownNames().contains(DeadLetterSettings.TOPIC.name());
-            if (isChosen) keep(deadLetters);
-            else deletedTopics.add(deadLetters);
+        if (!parts.workers().isEmpty()) throw QueueParts.hasWorkers(name, "deleted");
+        parts.config().requireKnown(kafka);
+        parts.requireVisibleTopics(kafka);
+        var topics = new ArrayList<ResourceConfig>();
+        for (var topic : parts.topics()) topics.add(parts.sourceOf(kafka, topic));
+        var deleted = new ArrayList<String>();
+        var deadLetters = DeadLetterTopic.find(kafka, parts);
+        if (deadLetters.name() != null && !deadLetters.isMissing()) {
+            topics.add(ResourceConfig.ofTopic(kafka, deadLetters.name()));
+            if (isOnlyUser(kafka, parts, deadLetters)) deleted.add(deadLetters.name());
         }
-        for (var topic : parts.topics())
-            keep(ResourceConfig.ofTopic(kafka, topic).source());
-        if (hasOwnTopic) deletedTopics.add(parts.name());
-        deletedTopics.forEach(keptTopics::remove);
+        if (parts.ownsAlone(parts.ownTopic(kafka))) deleted.add(name);
+        return of(parts, topics, deleted);
     }
 
-    private void keep(String topic) throws IOException, InterruptedException {
-        keptTopics.put(topic, ResourceConfig.ofTopic(kafka, topic));
+    /// A dead-letter topic that somebody has chosen may serve other applications, too.
+    private static boolean isOnlyUser(RequestSender kafka, QueueParts parts, DeadLetterTopic deadLetters)
+            throws IOException, InterruptedException {
+        var use = deadLetters.use();
+        boolean isChosen = parts.config().ownNames().contains(DeadLetterSettings.TOPIC.name());
+        if (isChosen || use == null || use.hasOtherDeadLetters() || use.isIgnored()) return false;
+        var topic = QueueTopic.find(kafka, deadLetters.require());
+        return !topic.hasRecords(kafka)
+                || GroupListing.read(kafka)
+                        .onlyShareGroups()
+                        .otherReader(kafka, topic.name(), parts.name())
+                        .isEmpty();
     }
 
-    /// The topics that are deleted, with their records and views.
-    public List<String> deletedTopics() {
-        return List.copyOf(deletedTopics);
-    }
-
-    /// The topics of the queue that stay.
-    public List<String> keptTopics() {
-        return List.copyOf(keptTopics.keySet());
-    }
-
-    /// The group is the first: the cluster refuses that if a worker has joined meanwhile.
-    public void run() throws IOException, InterruptedException {
-        for (var topic : keptTopics.values()) topic.validate(kafka, withoutQueue(topic));
-        var requests = new QueueRequests(kafka);
-        if (parts.group() != null) {
-            var code = new CoordinatorRequests(parts.name()).deleteGroup(kafka);
-            if (code == Errors.NON_EMPTY_GROUP) throw parts.hasWorkers("deleted");
-            QueueRequests.check(code.code(), null, "group " + parts.name());
-        }
-        for (var topic : keptTopics.values()) topic.alter(kafka, withoutQueue(topic));
-        for (var topic : deletedTopics) requests.deleteTopic(topic);
+    private static QueueDeletion of(QueueParts parts, List<ResourceConfig> topics, List<String> deleted) {
+        var name = parts.name();
+        var steps = new ArrayList<Step>(List.of(new RequireNoWorkers(name)));
+        var kept = new TreeSet<String>();
+        for (var topic : topics)
+            if (!deleted.contains(topic.name())
+                    && kept.add(topic.name())
+                    && topic.consumers().contains(name)) steps.add(new ChangeConsumers(topic.name(), name, false));
+        if (!deleted.isEmpty()) steps.add(new DeleteTopics(deleted));
         var defaults = new TreeMap<String, @Nullable String>();
         for (var setting : parts.config().ownNames()) defaults.put(setting, null);
-        parts.config().alter(kafka, defaults);
+        if (!defaults.isEmpty()) steps.add(ChangeSettings.ofGroup(name, defaults));
+        if (parts.group() != null) steps.add(new DeleteGroup(name));
+        return new QueueDeletion(Plan.of(steps), deleted, List.copyOf(kept));
     }
 
-    private Map<String, String> withoutQueue(ResourceConfig topic) {
-        var consumers = new ArrayList<>(topic.consumers());
-        return consumers.remove(parts.name())
-                ? Map.of(TopicSettings.RETENTION_CONSUMERS.name(), String.join(",", consumers))
-                : Map.of();
+    /// A worker may join while the user is asked for confirmation.
+    private record RequireNoWorkers(String queue) implements Step {
+
+        @Override
+        public String description() {
+            return "make sure that queue %s has no workers".formatted(queue);
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            if (!QueueParts.find(kafka, queue).workers().isEmpty()) throw QueueParts.hasWorkers(queue, "deleted");
+        }
+    }
+
+    private record DeleteGroup(String queue) implements Step {
+
+        @Override
+        public String description() {
+            return "delete group " + queue;
+        }
+
+        @Override
+        public List<Permission> permissions() {
+            return List.of(Permission.onGroup(Operation.DELETE, queue));
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            var code = new CoordinatorRequests(queue).deleteGroup(kafka);
+            if (code == Errors.NON_EMPTY_GROUP) throw QueueParts.hasWorkers(queue, "deleted");
+            if (code != Errors.GROUP_ID_NOT_FOUND) ClientException.check(code.code(), null, "group " + queue);
+        }
     }
 }

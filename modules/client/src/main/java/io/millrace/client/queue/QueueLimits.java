@@ -61,7 +61,6 @@ final class QueueLimits {
             throw outOfRange(
                     "the longest backoff is shorter than the first, which is %d ms".formatted(backoffMs),
                     "raise it, or choose a shorter first backoff");
-        group.validate(kafka, wanted.groupConfig());
     }
 
     private record Value(ConfigKey<?> key, long wanted, long usual) {}

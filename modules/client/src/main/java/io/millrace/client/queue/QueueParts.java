@@ -1,13 +1,20 @@
 package io.millrace.client.queue;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.GroupSettings;
+import io.millrace.model.access.Operation;
+import io.millrace.wire.TopicUseField;
+import io.millrace.wire.TopicUseField.TopicUse;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +22,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// What a queue consists of.
@@ -29,9 +39,29 @@ record QueueParts(
     static QueueParts find(RequestSender kafka, String name) throws IOException, InterruptedException {
         var requests = new ShareGroupRequests(kafka, new CoordinatorRequests(name));
         var group = requests.describe().orElse(null);
+        return new QueueParts(
+                name, group, group == null ? Map.of() : begun(kafka, name), ResourceConfig.ofGroup(kafka, name));
+    }
+
+    /// A partition whose progress cannot be read counts as begun: to begin again would repeat its finished records.
+    static Map<String, Set<Integer>> begun(RequestSender kafka, String name) throws IOException, InterruptedException {
+        var wanted =
+                new DescribeShareGroupOffsetsRequestGroup().setGroupId(name).setTopics(null);
+        var call = Call.of(new DescribeShareGroupOffsetsRequestData().setGroups(List.of(wanted)));
+        var response = new CoordinatorRequests(name)
+                .send(
+                        kafka,
+                        call,
+                        each -> Errors.forCode(each.groups().getFirst().errorCode()));
+        var group = response.groups().getFirst();
+        ClientException.check(group.errorCode(), group.errorMessage(), "group " + name);
         var begun = new TreeMap<String, Set<Integer>>();
-        if (group != null) requests.progress().forEach((topic, partitions) -> begun.put(topic, partitions.keySet()));
-        return new QueueParts(name, group, begun, ResourceConfig.ofGroup(kafka, name));
+        for (var topic : group.topics())
+            for (var partition : topic.partitions())
+                if (partition.startOffset() >= 0 || partition.errorCode() != Errors.NONE.code())
+                    begun.computeIfAbsent(topic.topicName(), _ -> new TreeSet<>())
+                            .add(partition.partitionIndex());
+        return begun;
     }
 
     /// @throws ClientException if there is no share group of that name
@@ -39,6 +69,36 @@ record QueueParts(
         var parts = find(kafka, name);
         if (parts.group() == null) throw new ClientException(new Failure.NoSuchQueue(name));
         return parts;
+    }
+
+    /// Whether a creation has given the group its settings.
+    boolean isConfigured() {
+        return config.ownNames().contains(GroupSettings.SHARE_ISOLATION.name());
+    }
+
+    /// What a topic is to the queue; empty if the cluster does not tell.
+    Optional<TopicUse> useOf(RequestSender kafka, String topic) throws IOException, InterruptedException {
+        return TopicUseField.read(
+                kafka.send(Call.of(TopicUseField.request(name, topic))).groups().getFirst());
+    }
+
+    /// The settings of a topic, or of the source of a view. They are unknown only if the topic is known not to keep
+    /// its records for the queue.
+    ResourceConfig sourceOf(RequestSender kafka, String topic) throws IOException, InterruptedException {
+        var source = ResourceConfig.ofTopic(kafka, topic);
+        if (!source.source().equals(topic)) source = ResourceConfig.ofTopic(kafka, source.source());
+        if (!source.isKnown() && useOf(kafka, topic).map(TopicUse::isAwaited).orElse(true)) source.requireKnown(kafka);
+        return source;
+    }
+
+    /// The settings of the topic with the name of the queue, for [#owns].
+    ResourceConfig ownTopic(RequestSender kafka) throws IOException, InterruptedException {
+        return QueueTopic.find(kafka, name).exists() ? sourceOf(kafka, name) : ResourceConfig.NONE;
+    }
+
+    /// The cluster lists only the topics that the user may describe. A queue without any may have a hidden topic.
+    void requireVisibleTopics(RequestSender kafka) throws IOException, InterruptedException {
+        if (topics().isEmpty()) PermissionCheck.require(kafka, List.of(Permission.onTopic(Operation.DESCRIBE, name)));
     }
 
     List<GroupDescription.Member> workers() {
@@ -68,7 +128,7 @@ record QueueParts(
     }
 
     /// @param change what the workers prevent, such as `deleted`
-    ClientException hasWorkers(String change) {
+    static ClientException hasWorkers(String name, String change) {
         return new ClientException(new Failure.Conflict(
                 "queue %s cannot be %s while it has workers".formatted(name, change),
                 "stop them first; a worker that uses HTTP counts for about 20 seconds after its last request"));

@@ -2,13 +2,13 @@ package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
-import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.client.topic.DelayedRecordQueries;
 import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,9 +16,11 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,18 +68,47 @@ public final class QueueQueries {
         var parts = QueueParts.require(kafka, name);
         var topics = new ArrayList<ResourceConfig>();
         for (var topic : parts.topics()) topics.add(ResourceConfig.ofTopic(kafka, topic));
-        var deadLetters = parts.deadLetterTopic().orElse(null);
+        var deadLetters = DeadLetterTopic.find(kafka, parts);
         var settings = QueueSettings.of(
                 parts.config(),
                 topics.size() == 1 ? sourceOf(topics.getFirst()) : ResourceConfig.NONE,
-                deadLetters == null ? ResourceConfig.NONE : ResourceConfig.ofTopic(kafka, deadLetters));
+                deadLetters.retentionMs());
         var partitions = partitions(parts);
-        var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts));
-        return new QueueDescription(name, deadLetters, settings, parts.workers(), partitions, counts);
+        var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts, deadLetters));
+        return new QueueDescription(name, deadLetters.name(), settings, parts.workers(), partitions, counts);
     }
 
     private ResourceConfig sourceOf(ResourceConfig topic) throws IOException, InterruptedException {
         return topic.source().equals(topic.name()) ? topic : ResourceConfig.ofTopic(kafka, topic.source());
+    }
+
+    /// The names of the queues that the client may see.
+    ///
+    /// @throws ClientException if a node does not list its groups
+    public List<String> names() throws IOException, InterruptedException {
+        var groups = GroupListing.read(kafka);
+        if (groups.silentNodes().isEmpty()) return groups.shareGroups();
+        throw ClientException.refused(Errors.COORDINATOR_NOT_AVAILABLE, Optional.empty(), "the list of queues");
+    }
+
+    /// What would create a queue again, with its first topic. Empty if no queue of this name was created: a share
+    /// group that only its workers have made has no definition.
+    public Optional<NewQueue> definition(String name) throws IOException, InterruptedException {
+        var parts = QueueParts.find(kafka, name);
+        parts.config().requireKnown(kafka);
+        if (!parts.isConfigured() || parts.topics().isEmpty()) return Optional.empty();
+        var topic = parts.topics().contains(name) ? name : parts.topics().getFirst();
+        var config = topic.equals(name) ? parts.sourceOf(kafka, topic) : ResourceConfig.NONE;
+        var settings = QueueSettings.of(
+                parts.config(), config, DeadLetterTopic.find(kafka, parts).retentionMs());
+        if (!parts.owns(config)) return Optional.of(new NewQueue(name, topic, null, null, settings.withoutTopic()));
+        var partitions = TopicMetadata.require(kafka, name).partitions();
+        return Optional.of(new NewQueue(
+                name,
+                null,
+                partitions.size(),
+                partitions.getFirst().replicaNodes().size(),
+                settings));
     }
 
     /// What holds a share group up.
@@ -89,13 +120,7 @@ public final class QueueQueries {
     ///
     /// @throws ClientException if there is no such topic
     public String deadLetterTopic(String name) throws IOException, InterruptedException {
-        var topic = QueueParts.require(kafka, name).deadLetterTopic().orElse(null);
-        if (topic != null && !QueueTopic.find(kafka, topic).isMissing()) return topic;
-        throw new ClientException(new Failure.Conflict(
-                "queue %s has no dead-letter topic".formatted(name),
-                topic == null
-                        ? "the setting errors.deadletterqueue.topic.name of its group turns it off"
-                        : topic + " is created with the first dead letter"));
+        return DeadLetterTopic.find(kafka, QueueParts.require(kafka, name)).require();
     }
 
     List<QueuePartition> partitions(QueueParts parts) throws IOException, InterruptedException {
@@ -126,11 +151,12 @@ public final class QueueQueries {
         }
     }
 
-    private @Nullable Long countDeadLetters(QueueParts parts) throws IOException, InterruptedException {
-        var name = parts.deadLetterTopic().orElse(null);
+    private @Nullable Long countDeadLetters(QueueParts parts, DeadLetterTopic deadLetters)
+            throws IOException, InterruptedException {
+        var name = deadLetters.name();
         if (name == null) return 0L;
         var topic = QueueTopic.find(kafka, name);
-        if (topic.isMissing() && parts.config().isKnown()) return 0L;
+        if (deadLetters.isMissing() && parts.config().isKnown()) return 0L;
         if (!Collections.disjoint(silentNodes, topic.leaders().values())) return null;
         try {
             var firsts = topic.offsets(kafka, OffsetLookup.EARLIEST);

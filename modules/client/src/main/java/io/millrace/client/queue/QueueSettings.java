@@ -35,7 +35,7 @@ public record QueueSettings(
     public static final QueueSettings NONE = new QueueSettings(null, null, null, null, null, null, null, null, null);
 
     /// Reads the settings of the parts of a queue.
-    static QueueSettings of(ResourceConfig group, ResourceConfig topic, ResourceConfig deadLetters) {
+    static QueueSettings of(ResourceConfig group, ResourceConfig topic, @Nullable Long deadRetentionMs) {
         var deliveries = group.number(GroupSettings.SHARE_DELIVERY_LIMIT);
         var priority = group.text(GroupSettings.SHARE_PRIORITY);
         return new QueueSettings(
@@ -47,7 +47,13 @@ public record QueueSettings(
                 group.number(GroupSettings.SHARE_LOCK_MS),
                 topic.number(TopicSettings.DELIVERY_TTL),
                 topic.number(TopicSettings.DELIVERY_DELAY_MS),
-                deadLetters.number(TopicSettings.RETENTION));
+                deadRetentionMs);
+    }
+
+    /// Without the settings that belong to the topic.
+    QueueSettings withoutTopic() {
+        return new QueueSettings(
+                retries, backoffMs, maxBackoffMs, order, priority, lockMs, null, null, deadRetentionMs);
     }
 
     /// The settings of the share group, by name.

@@ -12,13 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
 /// A topic or view that a queue reads, or its dead-letter topic.
 ///
 /// @param code    why the client does not see the topic, or `NONE`
 /// @param leaders the node of each partition; negative if it has none
-record QueueTopic(String name, Errors code, Map<Integer, Integer> leaders) {
+record QueueTopic(String name, Uuid id, Errors code, Map<Integer, Integer> leaders) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -26,7 +27,7 @@ record QueueTopic(String name, Errors code, Map<Integer, Integer> leaders) {
         var found = TopicMetadata.find(kafka, name, false);
         var leaders = new TreeMap<Integer, Integer>();
         for (var partition : found.partitions()) leaders.put(partition.partitionIndex(), partition.leaderId());
-        return new QueueTopic(name, Errors.forCode(found.errorCode()), leaders);
+        return new QueueTopic(name, found.topicId(), Errors.forCode(found.errorCode()), leaders);
     }
 
     boolean exists() {
@@ -46,6 +47,11 @@ record QueueTopic(String name, Errors code, Map<Integer, Integer> leaders) {
         if (!hasLeaders())
             throw ClientException.refused(
                     exists() ? Errors.LEADER_NOT_AVAILABLE : code, Optional.empty(), "topic " + name);
+    }
+
+    /// Whether it has records, or the gaps that delays and transactions leave.
+    boolean hasRecords(RequestSender kafka) throws IOException, InterruptedException {
+        return exists() && !offsets(kafka, OffsetLookup.EARLIEST).equals(offsets(kafka, OffsetLookup.LATEST));
     }
 
     /// The partitions that have a leader, by that node.
@@ -73,7 +79,7 @@ record QueueTopic(String name, Errors code, Map<Integer, Integer> leaders) {
                     timestamp,
                     IsolationLevel.READ_COMMITTED,
                     TIMEOUT)) {
-                QueueRequests.check(found.errorCode(), null, "topic " + name);
+                ClientException.check(found.errorCode(), null, "topic " + name);
                 offsets.put(found.partitionIndex(), found.offset());
             }
         }

@@ -1,19 +1,25 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
+import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.config.Setting;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
 import io.millrace.metadata.image.ConfigResource;
+import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a group, a topic or a node, as far as the client may see them.
@@ -30,6 +36,13 @@ record ResourceConfig(ConfigResource.Kind kind, String name, Map<String, Setting
 
     static ResourceConfig ofTopic(RequestSender kafka, String topic) throws IOException, InterruptedException {
         return read(kafka, ConfigResource.Kind.TOPIC, topic);
+    }
+
+    /// The settings that a new topic will have of its own.
+    static ResourceConfig of(TopicSpec topic) {
+        var settings = new TreeMap<String, Setting>();
+        topic.config().forEach((key, value) -> settings.put(key, new Setting(key, value, Setting.TOPIC, "")));
+        return new ResourceConfig(ConfigResource.Kind.TOPIC, topic.name(), settings);
     }
 
     static ResourceConfig ofAnyNode(RequestSender kafka) throws IOException, InterruptedException {
@@ -55,7 +68,13 @@ record ResourceConfig(ConfigResource.Kind kind, String name, Map<String, Setting
 
     @Nullable
     Long number(ConfigKey<?> key) {
-        var text = text(key);
+        return number(key.name());
+    }
+
+    @Nullable
+    Long number(String key) {
+        var setting = settings.get(key);
+        var text = setting == null ? null : setting.value();
         return text == null ? null : Long.valueOf(text.strip());
     }
 
@@ -92,19 +111,21 @@ record ResourceConfig(ConfigResource.Kind kind, String name, Map<String, Setting
                 .toList();
     }
 
-    /// Throws what [#alter] would throw, and changes nothing.
-    void validate(RequestSender kafka, Map<String, String> changes) throws IOException, InterruptedException {
-        if (!changes.isEmpty()) check(Setting.validate(kafka, kind, name, changes));
+    /// Changes the settings that are not known to be as wanted.
+    Plan change(Map<String, String> wanted) {
+        var changes = new TreeMap<>(wanted);
+        for (var setting : settings.values()) changes.remove(setting.name(), setting.value());
+        return changes.isEmpty() ? Plan.of() : Plan.of(new ChangeSettings(kind, name, changes));
     }
 
-    /// @param changes null resets a setting
-    void alter(RequestSender kafka, Map<String, ? extends @Nullable String> changes)
-            throws IOException, InterruptedException {
-        if (!changes.isEmpty()) check(Setting.alter(kafka, kind, name, changes));
-    }
-
-    private void check(AlterConfigsResourceResponse response) throws ClientException {
-        var subject = (kind == ConfigResource.Kind.GROUP ? "group " : "topic ") + name;
-        QueueRequests.check(response.errorCode(), response.errorMessage(), subject);
+    /// @throws ClientException if the client may not see the settings
+    void requireKnown(RequestSender kafka) throws IOException, InterruptedException {
+        if (isKnown()) return;
+        var needed = kind == ConfigResource.Kind.GROUP
+                ? Permission.onGroup(Operation.DESCRIBE_CONFIGS, name)
+                : Permission.onTopic(Operation.DESCRIBE_CONFIGS, name);
+        PermissionCheck.require(kafka, List.of(needed));
+        throw new ClientException(
+                new Failure.Conflict("the settings of %s cannot be read".formatted(name), "try again"));
     }
 }

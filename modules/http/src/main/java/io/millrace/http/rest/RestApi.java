@@ -135,11 +135,11 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         for (var kind : AcknowledgeRoute.Kind.values())
             routes.add("POST", "share-groups/{group}/" + kind.path(), none, new AcknowledgeRoute(shares, kind));
         routes.add("GET", "queues", none, QueueRoutes::list);
-        routes.add("POST", "queues", none, QueueRoutes::create);
+        routes.add("POST", "queues", Set.of("dry_run"), QueueRoutes::create);
         routes.add("GET", "queues/{queue}", none, QueueRoutes::describe);
-        routes.add("PATCH", "queues/{queue}", none, QueueRoutes::change);
+        routes.add("PATCH", "queues/{queue}", Set.of("dry_run"), QueueRoutes::change);
         routes.add("DELETE", "queues/{queue}", Set.of("dry_run"), QueueRoutes::delete);
-        routes.add("POST", "queues/{queue}/purge", none, QueueRoutes::purge);
+        routes.add("POST", "queues/{queue}/purge", Set.of("dry_run"), QueueRoutes::purge);
         routes.add("POST", "queues/{queue}/redrive", none, QueueRoutes::redrive);
         routes.add("GET", "dlq", none, DeadLetterRoutes::topics);
         routes.add("GET", "dlq/{topic}", DeadLetterRoutes.PARAMETERS, DeadLetterRoutes::list);

@@ -28,6 +28,7 @@ import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.MetadataBarrier;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -69,6 +70,11 @@ public final class DeadLetterTopics {
     ///
     /// @param caller the shard of the calling loop, on which the promise completes
     Promise<Target> find(Shard caller, String group, Topic consumed) {
+        return find(caller, group, consumed, List.of());
+    }
+
+    /// @param chosen further settings of the topic, if it is created
+    Promise<Target> find(Shard caller, String group, Topic consumed, List<ConfigEntry> chosen) {
         var image = caller.image();
         var source = image.topic(image.sourceId(consumed.id())).orElseThrow();
         var server = configs.serverValues(image);
@@ -90,7 +96,7 @@ public final class DeadLetterTopics {
         if (refusal.isPresent()) return refused(refusal.get());
         if (TopicNameRules.validate(name).isPresent() || TopicNameRules.isInternal(name))
             return refused("'%s' is not a valid name".formatted(name));
-        var creation = existing.isPresent() ? null : creation(image, name, source);
+        var creation = existing.isPresent() ? null : creation(image, name, source, chosen);
         if (image.level().includes(ClusterLevel.PROVENANCE))
             return addSources(
                     caller, new AddDeadLetterSources(name, DeadLetterSource.of(image, group, consumed), creation));
@@ -174,14 +180,14 @@ public final class DeadLetterTopics {
     }
 
     /// The topic gets the replication factor of `source`.
-    private CreateTopics creation(ClusterImage image, String name, Topic source) {
+    private CreateTopics creation(ClusterImage image, String name, Topic source, List<ConfigEntry> chosen) {
         var server = configs.serverValues(image);
         long maxBytes = configs.topicValues(image, source.name()).get(TopicSettings.MAX_MESSAGE_BYTES);
-        var settings = List.of(
-                new ConfigEntry(TopicSettings.DEAD_LETTER_QUEUE.name(), "true"),
-                new ConfigEntry(
-                        TopicSettings.MAX_MESSAGE_BYTES.name(),
-                        Long.toString(Math.min(Integer.MAX_VALUE, maxBytes + MAX_HEADER_BYTES))));
+        var settings = new ArrayList<>(chosen);
+        settings.add(new ConfigEntry(TopicSettings.DEAD_LETTER_QUEUE.name(), "true"));
+        settings.add(new ConfigEntry(
+                TopicSettings.MAX_MESSAGE_BYTES.name(),
+                Long.toString(Math.min(Integer.MAX_VALUE, maxBytes + MAX_HEADER_BYTES))));
         int replicas = ConfigValues.of(image.config(ConfigResource.topic(source.name())))
                 .get(TopicSettings.REPLICATION_FACTOR);
         var topic = new NewTopic(name, newIds.get(), -1, replicas > 0 ? replicas : -1, List.of(), settings);

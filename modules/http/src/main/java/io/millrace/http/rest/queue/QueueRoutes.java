@@ -5,8 +5,10 @@ import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueDeletion;
 import io.millrace.client.queue.QueueDocuments;
+import io.millrace.client.queue.QueuePurging;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.http.rest.deadletter.RedriveRoute;
+import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
@@ -15,7 +17,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /// `/api/v1/queues`: lists, creates, changes, purges and deletes queues, and sends their dead letters back.
 public final class QueueRoutes {
@@ -34,6 +35,8 @@ public final class QueueRoutes {
     /// `POST queues`: 201 for a new queue, 200 if it existed with these settings.
     public static RestResponse create(RestRequest request) throws Problem, IOException, InterruptedException {
         var wanted = QueueBodies.parseNew(request.body().array());
+        if (request.flag("dry_run", false))
+            return DryRun.run(request, QueueCreation.plan(request.kafka(), wanted), QueueRoutes::describe);
         var result = QueueCreation.create(request.kafka(), wanted);
         return described(request, wanted.name(), result.isNew() ? 201 : 200, result.warnings())
                 .with("Location", RouteTable.PATH + "queues/" + wanted.name());
@@ -46,11 +49,11 @@ public final class QueueRoutes {
 
     /// `PATCH queues/{queue}`
     public static RestResponse change(RestRequest request) throws Problem, IOException, InterruptedException {
-        QueueChanges.alter(
+        var plan = QueueChanges.plan(
                 request.kafka(),
                 request.parameter("queue"),
                 QueueBodies.parseChange(request.body().array()));
-        return describe(request);
+        return DryRun.run(request, plan, QueueRoutes::describe);
     }
 
     private static RestResponse described(RestRequest request, String name, int status, List<String> warnings)
@@ -65,9 +68,11 @@ public final class QueueRoutes {
         var name = request.parameter("queue");
         boolean isPreview = request.flag("dry_run", false);
         var deletion = QueueDeletion.prepare(request.kafka(), name);
-        if (!isPreview) deletion.run();
+        deletion.plan().check(request.kafka());
+        if (!isPreview) deletion.plan().runChecked(request.kafka());
         var fields = FieldNames.SNAKE_CASE.object().put("name", name).put("dry_run", isPreview);
         fields.put("deleted_topics", deletion.deletedTopics()).put("kept_topics", deletion.keptTopics());
+        if (isPreview) fields.values().putAll(deletion.plan().toJson(FieldNames.SNAKE_CASE));
         return RestResponse.ofTree(200, fields.values());
     }
 
@@ -75,14 +80,8 @@ public final class QueueRoutes {
     public static RestResponse purge(RestRequest request) throws Problem, IOException, InterruptedException {
         var name = request.parameter("queue");
         QueueBodies.requireNoFields(request.body().array());
-        var purged = QueueChanges.purge(request.kafka(), name);
-        return RestResponse.json(
-                200,
-                out -> out.startObject()
-                        .field("name", name)
-                        .optionalField("purged", Optional.ofNullable(purged.records()))
-                        .field("purged_delayed", purged.delayed())
-                        .endObject());
+        var purge = QueuePurging.prepare(request.kafka(), name);
+        return DryRun.run(request, purge.plan(), _ -> RestResponse.ofTree(200, purge.toJson(FieldNames.SNAKE_CASE)));
     }
 
     /// `POST queues/{queue}/redrive`: a redrive of the queue's dead letters, by default to the queue alone.

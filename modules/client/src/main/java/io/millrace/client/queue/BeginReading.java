@@ -1,0 +1,61 @@
+package io.millrace.client.queue;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
+import io.millrace.client.RequestSender;
+import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.Step;
+import io.millrace.model.access.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Creates the group of a queue, with an offset in each partition of a topic that has none. No offset is before 0.
+record BeginReading(String queue, String topic) implements Step {
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(50);
+
+    @Override
+    public String description() {
+        return "let queue %s read %s from its first record".formatted(queue, topic);
+    }
+
+    @Override
+    public List<Permission> permissions() {
+        return List.of(Permission.onGroup(Operation.READ, queue), Permission.onTopic(Operation.READ, topic));
+    }
+
+    /// The nodes take a moment to learn of a new topic, and another creation of the queue may be at this step too.
+    @Override
+    public void run(RequestSender kafka) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + kafka.timeout().toNanos();
+        for (var code = attempt(kafka); code != Errors.NONE; code = attempt(kafka)) {
+            boolean isTemporary = code == Errors.FENCED_STATE_EPOCH || code.exception() instanceof RetriableException;
+            if (!isTemporary || System.nanoTime() - deadlineNs >= 0)
+                throw ClientException.refused(code, Optional.empty(), "group %s in topic %s".formatted(queue, topic));
+            Thread.sleep(RETRY_DELAY);
+        }
+    }
+
+    private Errors attempt(RequestSender kafka) throws IOException, InterruptedException {
+        var found = QueueTopic.find(kafka, topic);
+        if (!found.hasLeaders()) return found.exists() ? Errors.LEADER_NOT_AVAILABLE : found.code();
+        var offsets = new TreeMap<Integer, Committed>();
+        for (int partition : found.leaders().keySet()) offsets.put(partition, new Committed(0, ""));
+        offsets.keySet().removeAll(QueueParts.begun(kafka, queue).getOrDefault(topic, Set.of()));
+        if (offsets.isEmpty()) return Errors.NONE;
+        var results = new ShareGroupRequests(kafka, new CoordinatorRequests(queue)).setOffsets(topic, offsets);
+        // workers have created the group, and begin at the first record because of its settings
+        return results.values().stream()
+                .filter(code -> code != Errors.NONE && code != Errors.NON_EMPTY_GROUP)
+                .findFirst()
+                .orElse(Errors.NONE);
+    }
+}

@@ -1,0 +1,115 @@
+package io.millrace.client.queue;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
+import io.millrace.client.FieldNames;
+import io.millrace.client.RequestSender;
+import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.plan.Step;
+import io.millrace.client.topic.DelayedRecordQueries;
+import io.millrace.client.topic.DeleteRecords;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.model.access.Operation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.requests.DeleteRecordsRequest;
+import org.jspecify.annotations.Nullable;
+
+/// Drops all records that a queue has not finished. Its dead letters stay.
+///
+/// The records of a topic that the queue has for itself are deleted, with the delayed records. In other topics the
+/// group skips them, for which it must have no workers. Their delayed records stay.
+///
+/// @param records those that are not finished when the plan is made; null if their number is not known
+/// @param delayed those that are not due then
+public record QueuePurging(String name, Plan plan, @Nullable Long records, long delayed) {
+
+    public static QueuePurging prepare(RequestSender kafka, String name) throws IOException, InterruptedException {
+        var parts = QueueParts.require(kafka, name);
+        parts.requireVisibleTopics(kafka);
+        boolean hasOwnTopic = parts.ownsAlone(parts.ownTopic(kafka));
+        long delayed = hasOwnTopic
+                ? DelayedRecordQueries.of(kafka).count(name, Uuid.ZERO_UUID).records()
+                : 0;
+        var records = QueueCounts.unfinished(new QueueQueries(kafka).partitions(parts));
+        return new QueuePurging(name, planOf(parts, hasOwnTopic), records, delayed);
+    }
+
+    /// Skipping is first: the cluster refuses it if a worker has joined meanwhile.
+    private static Plan planOf(QueueParts parts, boolean hasOwnTopic) throws ClientException {
+        var steps = new ArrayList<Step>();
+        for (var topic : parts.topics())
+            if (!hasOwnTopic || !topic.equals(parts.name())) steps.add(new Skip(parts.name(), topic));
+        if (!steps.isEmpty() && !parts.workers().isEmpty())
+            throw QueueParts.hasWorkers(parts.name(), "purged of records that other groups may need");
+        if (hasOwnTopic) steps.add(new Empty(parts.name()));
+        return Plan.of(steps);
+    }
+
+    public Map<String, @Nullable Object> toJson(FieldNames names) {
+        return names.object()
+                .put("name", name)
+                .put("purged", records)
+                .put("purged_delayed", delayed)
+                .values();
+    }
+
+    private record Skip(String queue, String topic) implements Step {
+
+        @Override
+        public String description() {
+            return "let queue %s skip all records of %s".formatted(queue, topic);
+        }
+
+        @Override
+        public List<Permission> permissions() {
+            return new BeginReading(queue, topic).permissions();
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            var ends = new TreeMap<Integer, Committed>();
+            QueueTopic.find(kafka, topic)
+                    .offsets(kafka, OffsetLookup.LATEST)
+                    .forEach((partition, end) -> ends.put(partition, new Committed(end, "")));
+            var group = new ShareGroupRequests(kafka, new CoordinatorRequests(queue));
+            for (var code : group.setOffsets(topic, ends).values())
+                ClientException.check(code.code(), null, "group " + queue);
+        }
+    }
+
+    private record Empty(String topic) implements Step {
+
+        @Override
+        public String description() {
+            return "delete all records of topic %s, also the delayed records".formatted(topic);
+        }
+
+        @Override
+        public List<Permission> permissions() {
+            return List.of(Permission.onTopic(Operation.DELETE, topic));
+        }
+
+        @Override
+        public void validate(RequestSender kafka) throws IOException, InterruptedException {
+            QueueTopic.find(kafka, topic).requireLeaders();
+        }
+
+        /// A delayed record that becomes due meanwhile is deleted with the others.
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            DelayedRecordQueries.of(kafka).purge(topic, Uuid.ZERO_UUID);
+            var ends = new TreeMap<Integer, Long>();
+            for (int partition : QueueTopic.find(kafka, topic).leaders().keySet())
+                ends.put(partition, DeleteRecordsRequest.HIGH_WATERMARK);
+            new DeleteRecords(topic, ends).run(kafka);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.millrace.wire;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/// What a topic is to a share group, as tagged fields of a group in DescribeShareGroupOffsets. Any node answers, also
+/// to a user that may not see the settings of the topic. Older nodes ignore the field.
+public final class TopicUseField {
+
+    private static final int TAG = 20_010;
+    private static final int BYTES = 3 + Long.BYTES;
+
+    /// For a view, the answer is about its source.
+    ///
+    /// @param isAwaited           whether `retention.consumers` names the group
+    /// @param isIgnored           whether the topic deletes what other groups have consumed, without waiting for it
+    /// @param hasOtherDeadLetters whether it has dead letters of other groups, or will get them
+    /// @param retentionMs         `retention.ms`; [#MISSING] has a value that no topic has
+    public record TopicUse(boolean isAwaited, boolean isIgnored, boolean hasOtherDeadLetters, long retentionMs) {
+
+        /// Of a topic that does not exist.
+        public static final TopicUse MISSING = new TopicUse(false, false, false, Long.MIN_VALUE);
+    }
+
+    private TopicUseField() {}
+
+    public static DescribeShareGroupOffsetsRequestData request(String group, String topic) {
+        var wanted =
+                new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(List.of());
+        var request = new DescribeShareGroupOffsetsRequestData().setGroups(List.of(wanted));
+        request.unknownTaggedFields().add(new RawTaggedField(TAG, topic.getBytes(StandardCharsets.UTF_8)));
+        return request;
+    }
+
+    /// Empty for other requests.
+    public static Optional<String> topicOf(DescribeShareGroupOffsetsRequestData request) {
+        return find(request.unknownTaggedFields()).map(name -> new String(name, StandardCharsets.UTF_8));
+    }
+
+    public static void write(TopicUse use, DescribeShareGroupOffsetsResponseGroup group) {
+        var content = ByteBuffer.allocate(BYTES);
+        for (boolean flag : List.of(use.isAwaited(), use.isIgnored(), use.hasOtherDeadLetters()))
+            content.put((byte) (flag ? 1 : 0));
+        group.unknownTaggedFields()
+                .add(new RawTaggedField(TAG, content.putLong(use.retentionMs()).array()));
+    }
+
+    /// Empty if the user may not know it, or the node does not know the field.
+    public static Optional<TopicUse> read(DescribeShareGroupOffsetsResponseGroup group) {
+        return find(group.unknownTaggedFields())
+                .filter(content -> content.length >= BYTES)
+                .map(ByteBuffer::wrap)
+                .map(in -> new TopicUse(in.get() != 0, in.get() != 0, in.get() != 0, in.getLong()));
+    }
+
+    private static Optional<byte[]> find(List<RawTaggedField> fields) {
+        return fields.stream().filter(field -> field.tag() == TAG).findFirst().map(RawTaggedField::data);
+    }
+}
