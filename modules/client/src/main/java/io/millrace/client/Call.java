@@ -312,7 +312,7 @@ public record Call<R extends ApiMessage>(ApiMessage request, int version, Class<
     }
 
     public static Call<StreamsGroupDescribeResponseData> of(StreamsGroupDescribeRequestData request) {
-        return new Call<>(request, 0, StreamsGroupDescribeResponseData.class);
+        return new Call<>(request, 1, StreamsGroupDescribeResponseData.class);
     }
 
     public static Call<TxnOffsetCommitResponseData> of(TxnOffsetCommitRequestData request) {

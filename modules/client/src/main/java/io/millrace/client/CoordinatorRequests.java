@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -84,6 +85,22 @@ public final class CoordinatorRequests {
         }
     }
 
+    /// The same for a request that older releases lack; empty if the coordinator does.
+    public <R extends ApiMessage> Optional<R> sendIfSupported(
+            RequestSender kafka, Call<R> call, Function<R, Errors> codeOf) throws IOException, InterruptedException {
+        try {
+            return Optional.of(send(kafka, call, codeOf))
+                    .filter(response -> codeOf.apply(response) != Errors.UNSUPPORTED_VERSION);
+        } catch (UnsupportedVersionException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// The node that has answered the last request.
+    public int node() {
+        return coordinator;
+    }
+
     private int findCoordinator(RequestSender kafka, long deadlineNs) throws IOException, InterruptedException {
         var request = new FindCoordinatorRequestData().setKeyType(keyType).setCoordinatorKeys(List.of(name));
         while (true) {
@@ -110,7 +127,14 @@ public final class CoordinatorRequests {
     }
 
     /// An offset up to which a group has read.
-    public record Committed(long offset, String metadata) {}
+    ///
+    /// @param leaderEpoch of the record before the offset; -1 if it is unknown
+    public record Committed(long offset, String metadata, int leaderEpoch) {
+
+        public Committed(long offset, String metadata) {
+            this(offset, metadata, -1);
+        }
+    }
 
     /// What the group has committed, by topic and partition.
     ///
@@ -148,7 +172,10 @@ public final class CoordinatorRequests {
                         .computeIfAbsent(topic.name(), _ -> new TreeMap<>())
                         .put(
                                 partition.partitionIndex(),
-                                new Committed(partition.committedOffset(), metadata == null ? "" : metadata));
+                                new Committed(
+                                        partition.committedOffset(),
+                                        metadata == null ? "" : metadata,
+                                        partition.committedLeaderEpoch()));
             }
         }
         return committed;

@@ -29,7 +29,8 @@ public final class DryRun {
         return true;
     }
 
-    private boolean check(AdminCommand command, Plan plan) throws Exception {
+    /// Checks the plan, and returns whether to run it; in a dry run prints it.
+    public boolean check(AdminCommand command, Plan plan) throws Exception {
         plan.check(command.kafka(), isSet);
         plan.warnings().forEach(warning -> command.noteWithCommand("warning: " + warning));
         if (!isSet) return true;

@@ -1,11 +1,13 @@
 package io.millrace.cli.dlq;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.query.OffsetLookup;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.client.deadletter.DeadLetterSelection;
 import io.millrace.client.deadletter.RedriveProgress;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +35,11 @@ final class DeadLetterTopics {
     /// Finds them by name.
     static Map<String, DeadLetterCount> count(Admin admin) throws Exception {
         var found = new TreeMap<String, DeadLetterCount>();
-        var lookup = OffsetLookup.of(admin);
+        var lookup = new PartitionOffsets(ClusterAdmin.kafka(admin));
         for (var topic : TopicQueries.describeExisting(admin, find(admin))) {
             var partitions = TopicQueries.partitions(topic, Set.of());
-            var firsts = byNumber(lookup.earliest(partitions));
-            var ends = byNumber(lookup.latest(partitions));
+            var firsts = byNumber(lookup.find(partitions, OffsetLookup.EARLIEST));
+            var ends = byNumber(lookup.find(partitions, OffsetLookup.LATEST));
             found.put(topic.name(), DeadLetterCount.of(firsts, ends, progress(admin, topic.name())));
         }
         return found;

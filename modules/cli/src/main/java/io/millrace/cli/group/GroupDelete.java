@@ -3,16 +3,17 @@ package io.millrace.cli.group;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.GroupOffsets;
-import io.millrace.cli.query.GroupQueries;
-import io.millrace.client.offset.OffsetMove;
+import io.millrace.client.ClientException;
+import io.millrace.client.group.DeleteGroup;
+import io.millrace.client.group.GroupOffsets;
+import io.millrace.client.plan.PermissionCheck;
+import io.millrace.client.plan.Plan;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.GroupNotEmptyException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -34,45 +35,36 @@ final class GroupDelete extends AdminCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public int execute(Admin admin) throws Exception {
+        if (dryRun.isSet()) {
+            dryRun.check(this, Plan.of(names.stream().map(DeleteGroup::new).toList()));
+            return ExitCode.OK;
+        }
         confirmation.require(
                 context(), "Delete group %s with its committed offsets?".formatted(String.join(", ", names)));
+        // a missing permission refuses the whole command; a missing or busy group does not keep the other groups
+        for (var name : names) PermissionCheck.require(kafka(), new DeleteGroup(name).permissions());
         var deleted = new ArrayList<String>();
-        CommandException firstFailure = null;
+        Exception firstFailure = null;
         for (var name : names) {
             try {
-                delete(admin, name);
+                var plan = Plan.of(new DeleteGroup(name));
+                plan.check(kafka());
+                var offsets = GroupOffsets.read(kafka(), name);
+                OffsetBackups.saveThenRun(admin, this, offsets, offsets.deletions(_ -> true), plan);
                 deleted.add(name);
-            } catch (CommandException failure) {
-                if (firstFailure == null) firstFailure = failure;
+            } catch (ClientException | CommandException e) {
+                if (firstFailure == null)
+                    firstFailure = e instanceof ClientException refused ? SingleGroupCommand.explain(name, refused) : e;
             }
         }
         if (json) print(Json.object("deleted", deleted));
         else deleted.forEach(name -> out().println("deleted " + name));
         if (firstFailure != null) throw firstFailure;
         return ExitCode.OK;
-    }
-
-    private void delete(Admin admin, String name) throws Exception {
-        var type = GroupQueries.describe(admin, name).type();
-        var deletions = new ArrayList<OffsetMove>();
-        GroupOffsets.of(admin, name, type)
-                .committed()
-                .forEach((partition, committed) -> deletions.add(new OffsetMove(partition, committed, null)));
-        OffsetBackups.Change change =
-                () -> await(admin.deleteConsumerGroups(List.of(name)).all());
-        try {
-            if (deletions.isEmpty()) change.apply();
-            else OffsetBackups.of(admin, context(), name).saveThenApply(type, deletions, change);
-        } catch (GroupIdNotFoundException _) {
-            throw GroupQueries.notFound(name);
-        } catch (GroupNotEmptyException e) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "group " + name + " has members",
-                    "stop them first; see: millrace group describe " + name,
-                    e);
-        }
     }
 }

@@ -7,31 +7,22 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.ClientException;
+import io.millrace.client.group.GroupCatalog;
+import io.millrace.client.group.GroupDescription;
 import io.millrace.json.Json;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ClassicGroupDescription;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListGroupsOptions;
-import org.apache.kafka.clients.admin.ShareGroupDescription;
-import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -64,11 +55,11 @@ final class GroupList extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var options = new ListGroupsOptions().inGroupStates(states).withTypes(types);
-        var groups = await(admin.listGroups(options).all()).stream()
-                .sorted(Comparator.comparing(GroupListing::groupId))
+        var groups = GroupCatalog.read(kafka()).stream()
+                .filter(group -> states.isEmpty() || states.contains(GroupState.parse(group.groupState())))
+                .filter(group -> types.isEmpty() || types.contains(GroupType.parse(type(group))))
                 .toList();
-        var members = memberCounts(admin, groups);
+        var members = memberCounts(groups);
         var unavailable = unavailableGroups(admin);
         if (unavailable.isEmpty() || !groups.isEmpty()) printGroups(groups, members);
         if (unavailable.isPresent()) throw unavailable.get();
@@ -91,14 +82,14 @@ final class GroupList extends AdminCommand {
                 "start the nodes that have their replicas; see: millrace topic describe " + name));
     }
 
-    private void printGroups(List<GroupListing> groups, Map<String, Integer> members) {
+    private void printGroups(List<ListedGroup> groups, Map<String, Integer> members) {
         if (json) {
             var listed = groups.stream()
                     .map(group -> Json.object(
                             "group", group.groupId(),
                             "state", state(group),
                             "type", type(group),
-                            "protocol", group.protocol(),
+                            "protocol", group.protocolType(),
                             "members", members.get(group.groupId())))
                     .toList();
             print(Json.object("groups", listed));
@@ -117,69 +108,28 @@ final class GroupList extends AdminCommand {
         print(table);
     }
 
-    private static String state(GroupListing group) {
-        return group.groupState().map(StateNames::format).orElse("unknown");
+    private static String state(ListedGroup group) {
+        return SingleGroupCommand.formatState(group.groupState());
     }
 
-    private static String type(GroupListing group) {
-        return group.type().map(StateNames::format).orElse("classic");
+    private static String type(ListedGroup group) {
+        return group.groupType().isEmpty() ? "classic" : group.groupType().toLowerCase(Locale.ROOT);
     }
 
-    /// The number of members by group id, without groups that were deleted in the meantime.
-    private static Map<String, Integer> memberCounts(Admin admin, List<GroupListing> groups) throws Exception {
-        var members = new HashMap<String, Integer>();
-        var consumers = groupIds(
-                groups,
-                group -> group.isSimpleConsumerGroup() || group.protocol().equals("consumer"));
-        var shares = groupIds(
-                groups, group -> group.type().filter(GroupType.SHARE::equals).isPresent());
-        var streams = groupIds(
-                groups, group -> group.type().filter(GroupType.STREAMS::equals).isPresent());
-        consumers.removeAll(shares);
-        consumers.removeAll(streams);
-        var others = groupIds(groups, _ -> true);
-        others.removeAll(consumers);
-        others.removeAll(shares);
-        others.removeAll(streams);
-
-        if (!consumers.isEmpty()) {
-            countMembers(
-                    admin.describeConsumerGroups(consumers).describedGroups(),
-                    ConsumerGroupDescription::members,
-                    members);
-        }
-        if (!shares.isEmpty()) {
-            countMembers(admin.describeShareGroups(shares).describedGroups(), ShareGroupDescription::members, members);
-        }
-        if (!streams.isEmpty()) {
-            countMembers(
-                    admin.describeStreamsGroups(streams).describedGroups(), StreamsGroupDescription::members, members);
-        }
-        if (!others.isEmpty()) {
-            countMembers(
-                    admin.describeClassicGroups(others).describedGroups(), ClassicGroupDescription::members, members);
-        }
-        return members;
-    }
-
-    private static List<String> groupIds(List<GroupListing> groups, Predicate<GroupListing> filter) {
-        return groups.stream()
-                .filter(filter)
-                .map(GroupListing::groupId)
-                .collect(Collectors.toCollection(ArrayList::new));
-    }
-
-    private static <D> void countMembers(
-            Map<String, KafkaFuture<D>> descriptions, Function<D, Collection<?>> membersOf, Map<String, Integer> counts)
-            throws Exception {
-        for (var description : descriptions.entrySet()) {
+    /// The number of members by group id, without groups that cannot be described.
+    private Map<String, Integer> memberCounts(List<ListedGroup> groups) throws Exception {
+        var counts = new HashMap<String, Integer>();
+        for (var group : groups) {
             try {
-                counts.put(
-                        description.getKey(),
-                        membersOf.apply(await(description.getValue())).size());
-            } catch (ApiException _) {
+                var name = group.groupId();
+                if (group.groupState().equals("Empty")) counts.put(name, 0);
+                else
+                    counts.put(
+                            name, GroupDescription.of(kafka(), name).members().size());
+            } catch (ClientException _) {
                 // Deleted, or not authorized: listed without a number of members.
             }
         }
+        return counts;
     }
 }

@@ -1,22 +1,22 @@
 package io.millrace.cli.group;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.GroupOffsets;
-import io.millrace.cli.query.GroupQueries;
-import io.millrace.cli.query.OffsetLookup;
 import io.millrace.cli.query.PartitionOption;
 import io.millrace.cli.query.PlaceOption;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.ClientException;
+import io.millrace.client.group.GroupDescription;
+import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.offset.OffsetMove;
 import io.millrace.client.offset.ResetTarget;
+import io.millrace.client.topic.PartitionLeaders;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.json.Json;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,17 +26,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupNotEmptyException;
-import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /// `millrace group reset-offsets GROUP`: changes the committed offsets of a group without members.
 @Command(
@@ -53,10 +49,7 @@ import picocli.CommandLine.Parameters;
             "The previous offsets are saved in a local file, from which --undo restores them. --undo can be undone.",
             "JSON: {\"group\",\"executed\",\"kept\",\"offsets\":[{\"topic\",\"partition\",\"from\",\"to\"}]}"
         })
-final class GroupResetOffsets extends AdminCommand {
-
-    @Parameters(paramLabel = "GROUP", description = "Name of the group.")
-    private String group = "";
+final class GroupResetOffsets extends SingleGroupCommand {
 
     @Option(
             names = "--topic",
@@ -91,6 +84,9 @@ final class GroupResetOffsets extends AdminCommand {
     @Option(names = "--execute", description = "Apply the changes.")
     private boolean execute;
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public void validate() throws CommandException {
         int targets = (to == null ? 0 : 1) + (shift == null ? 0 : 1) + (file == null ? 0 : 1) + (undo ? 1 : 0);
@@ -105,48 +101,48 @@ final class GroupResetOffsets extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var existingType = typeWithoutMembers(admin);
+    void executeOnGroup(Admin admin) throws Exception {
+        var existingType = typeWithoutMembers();
         var backups = OffsetBackups.of(admin, context(), group);
         var saved = savedOffsets(backups);
         var target = resetTarget(saved);
         // A group that does not exist yet becomes a share group if the saved offsets are from a share group.
         var type = existingType.orElse(saved == null ? GroupType.CLASSIC : saved.type());
-        var offsets = GroupOffsets.of(admin, group, type);
-        var committed = offsets.committed();
-        var moves = plan(admin, target, committed);
+        var offsets = GroupOffsets.read(kafka(), group, type == GroupType.SHARE);
+        var moves = offsets.movesTo(
+                target, selectPartitions(admin, target, offsets.committed()), new PartitionOffsets(kafka()));
         if (moves.isEmpty()) {
             throw new CommandException(
                     ExitCode.FAILED,
                     "group " + group + " has no committed offsets to shift in the selected partitions",
                     shift == null ? "name a position, such as: --to earliest" : "use --to instead of --shift");
         }
-        var changes = moves.stream().filter(move -> !move.isNoOp()).toList();
-        var backup = execute && !changes.isEmpty() ? saveAndApply(type, offsets, backups, changes) : null;
+        var plan = offsets.plan(moves);
+        if ((execute || dryRun.isSet()) && !dryRun.check(this, plan)) return;
+        var backup = execute ? OffsetBackups.saveThenRun(admin, this, offsets, moves, plan) : null;
         printMoves(moves, backup);
-        return ExitCode.OK;
     }
 
     /// The type of the group; empty if it does not exist. Fails if it has members: they keep their positions, and would
     /// overwrite the new offsets with their next commit.
-    private Optional<GroupType> typeWithoutMembers(Admin admin) throws Exception {
+    private Optional<GroupType> typeWithoutMembers() throws Exception {
         try {
-            var description = GroupQueries.describe(admin, group);
-            if (description.groupState() != GroupState.EMPTY) {
+            var description = GroupDescription.of(kafka(), group);
+            if (!description.state().equals("Empty")) {
                 throw new CommandException(
                         ExitCode.FAILED,
                         "group %s is %s with %s"
                                 .formatted(
                                         group,
-                                        GroupQueries.formatState(description),
+                                        formatState(description.state()),
                                         CountFormat.format(description.members().size(), "member")),
                         "stop its members first; see: millrace group describe " + group);
             }
-            return Optional.of(description.type());
-        } catch (CommandException failure) {
+            return Optional.of(GroupType.parse(description.type()));
+        } catch (ClientException failure) {
             // Offsets may be set for a group that does not exist yet, if the partitions are known.
             boolean hasPartitions = !topics.isEmpty() || file != null || undo;
-            if (failure.exitCode() != ExitCode.NOT_FOUND || !hasPartitions) throw failure;
+            if (!failure.is(Errors.GROUP_ID_NOT_FOUND) || !hasPartitions) throw failure;
             return Optional.empty();
         }
     }
@@ -165,26 +161,16 @@ final class GroupResetOffsets extends AdminCommand {
         return new ResetTarget.Shift(Objects.requireNonNull(shift));
     }
 
-    private List<OffsetMove> plan(Admin admin, ResetTarget target, Map<TopicPartition, OffsetAndMetadata> committed)
-            throws Exception {
-        var partitions = selectPartitions(admin, target, committed);
-        var lookup = OffsetLookup.of(admin);
-        var bounds = lookup.bounds(partitions);
-        var timeMs = target.timestampMs();
-        Map<TopicPartition, Long> offsetsAtTime =
-                timeMs.isPresent() ? lookup.sinceTimestamp(partitions, timeMs.get()) : Map.of();
-        return target.plan(partitions, committed, bounds, offsetsAtTime);
-    }
-
     /// The partitions of the topics in the options; without any, all partitions with committed offsets.
     private Set<TopicPartition> selectPartitions(
             Admin admin, ResetTarget target, Map<TopicPartition, OffsetAndMetadata> committed) throws Exception {
         var known = target instanceof ResetTarget.Restore(var saved) ? saved.keySet() : committed.keySet();
-        var chosen = new TreeSet<>(OffsetLookup.PARTITION_ORDER);
+        var chosen = new TreeSet<>(PartitionOffsets.ORDER);
         if (topics.isEmpty()) {
             // Skips partitions that were deleted or have no leader: their offset range is unknown.
-            chosen.addAll(GroupQueries.endOffsets(admin, known, IsolationLevel.READ_UNCOMMITTED)
-                    .keySet());
+            for (var topic : PartitionOffsets.byTopic(known).entrySet())
+                for (var led : PartitionLeaders.group(kafka(), topic.getKey(), topic.getValue())
+                        .values()) for (int index : led) chosen.add(new TopicPartition(topic.getKey(), index));
         }
         for (var topic : topics)
             chosen.addAll(TopicQueries.partitions(TopicQueries.describe(admin, topic), selection.partitions()));
@@ -196,25 +182,8 @@ final class GroupResetOffsets extends AdminCommand {
         return chosen;
     }
 
-    /// Returns the file with the previous offsets.
-    private Path saveAndApply(GroupType type, GroupOffsets offsets, OffsetBackups backups, List<OffsetMove> changes)
-            throws Exception {
-        var newOffsets = new HashMap<TopicPartition, OffsetAndMetadata>();
-        var deletions = new HashSet<TopicPartition>();
-        for (var change : changes) {
-            if (change.to() == null) deletions.add(change.partition());
-            else newOffsets.put(change.partition(), change.to());
-        }
-        try {
-            return backups.saveThenApply(type, changes, () -> offsets.change(newOffsets, deletions));
-        } catch (UnknownMemberIdException | GroupNotEmptyException e) {
-            throw new CommandException(
-                    ExitCode.FAILED, "a member joined group " + group + " in the meantime", "stop it first", e);
-        }
-    }
-
     /// @param backup the file with the previous offsets; null if nothing was changed
-    private void printMoves(List<OffsetMove> moves, @Nullable Path backup) {
+    private void printMoves(List<OffsetMove> moves, @Nullable String backup) {
         if (json) {
             var offsets = moves.stream()
                     .map(move -> Json.object(
@@ -223,8 +192,8 @@ final class GroupResetOffsets extends AdminCommand {
                             "from", move.fromOffset(),
                             "to", move.toOffset()))
                     .toList();
-            var file = backup == null ? null : backup.toString();
-            print(Json.object("group", group, "executed", execute, "kept", file, "offsets", offsets));
+
+            print(Json.object("group", group, "executed", execute, "kept", backup, "offsets", offsets));
             return;
         }
         var table = new Table("TOPIC", "PARTITION", "FROM", "TO");

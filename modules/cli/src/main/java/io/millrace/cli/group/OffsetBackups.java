@@ -6,7 +6,10 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
+import io.millrace.client.ClientException;
+import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.offset.OffsetMove;
+import io.millrace.client.plan.Plan;
 import io.millrace.json.Json;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -22,10 +25,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.GroupNotEmptyException;
-import org.apache.kafka.common.errors.GroupSubscribedToTopicException;
-import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Saves the committed offsets of one group before a command changes them, so that the user can undo the change.
@@ -56,6 +56,21 @@ final class OffsetBackups {
         this.group = group;
     }
 
+    /// Runs the checked plan that makes `moves`. Returns the file with the previous offsets; null if none changes.
+    static @Nullable String saveThenRun(
+            Admin admin, AdminCommand command, GroupOffsets offsets, List<OffsetMove> moves, Plan plan)
+            throws Exception {
+        var changes = moves.stream().filter(move -> !move.isNoOp()).toList();
+        if (changes.isEmpty()) {
+            plan.runChecked(command.kafka());
+            return null;
+        }
+        var type = offsets.isShared() ? GroupType.SHARE : GroupType.CLASSIC;
+        return of(admin, command.context(), offsets.group())
+                .saveThenApply(type, changes, () -> plan.runChecked(command.kafka()))
+                .toString();
+    }
+
     static OffsetBackups of(Admin admin, CommandContext context, String group) throws Exception {
         return new OffsetBackups(
                 context, AdminCommand.await(admin.describeCluster().clusterId()), group);
@@ -83,13 +98,11 @@ final class OffsetBackups {
         try {
             change.apply();
             return file;
-        } catch (UnknownMemberIdException
-                | GroupNotEmptyException
-                | GroupSubscribedToTopicException
-                | GroupIdNotFoundException
-                | CommandException refused) {
+        } catch (ClientException refused) {
             // Refused completely: nothing to undo. After any other error the change may have been applied.
-            Files.deleteIfExists(file);
+            if (refused.is(Errors.NON_EMPTY_GROUP)
+                    || refused.is(Errors.GROUP_SUBSCRIBED_TO_TOPIC)
+                    || refused.is(Errors.GROUP_ID_NOT_FOUND)) Files.deleteIfExists(file);
             throw refused;
         }
     }

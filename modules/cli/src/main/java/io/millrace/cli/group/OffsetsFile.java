@@ -5,7 +5,7 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
-import io.millrace.cli.query.OffsetLookup;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.json.Json;
 import io.millrace.model.UserText;
 import java.io.IOException;
@@ -73,7 +73,7 @@ record OffsetsFile(GroupType type, SortedMap<TopicPartition, @Nullable OffsetAnd
                 || !(document.get("offsets") instanceof List<?> entries)) {
             throw new IllegalArgumentException("no list \"offsets\"");
         }
-        var offsets = new TreeMap<TopicPartition, @Nullable OffsetAndMetadata>(OffsetLookup.PARTITION_ORDER);
+        var offsets = new TreeMap<TopicPartition, @Nullable OffsetAndMetadata>(PartitionOffsets.ORDER);
         for (var entry : entries) {
             if (!(entry instanceof Map<?, ?> fields)
                     || !(fields.get("topic") instanceof String topic)
@@ -95,7 +95,7 @@ record OffsetsFile(GroupType type, SortedMap<TopicPartition, @Nullable OffsetAnd
     }
 
     private static SortedMap<TopicPartition, @Nullable OffsetAndMetadata> parseLines(String text, String group) {
-        var offsets = new TreeMap<TopicPartition, @Nullable OffsetAndMetadata>(OffsetLookup.PARTITION_ORDER);
+        var offsets = new TreeMap<TopicPartition, @Nullable OffsetAndMetadata>(PartitionOffsets.ORDER);
         for (var line : text.lines().filter(candidate -> !candidate.isBlank()).toList()) {
             var cells = Arrays.stream(line.split(",", -1))
                     .map(cell -> cell.strip().replaceAll("^\"|\"$", ""))

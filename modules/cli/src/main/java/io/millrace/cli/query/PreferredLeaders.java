@@ -2,6 +2,7 @@ package io.millrace.cli.query;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ErrorExplanation;
+import io.millrace.client.topic.PartitionOffsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -55,7 +56,7 @@ public final class PreferredLeaders {
     private static List<ElectionResult> toResults(
             Map<TopicPartition, Optional<Throwable>> errors, Map<TopicPartition, Integer> preferred) {
         var results = new ArrayList<ElectionResult>();
-        preferred.keySet().stream().sorted(OffsetLookup.PARTITION_ORDER).forEach(partition -> {
+        preferred.keySet().stream().sorted(PartitionOffsets.ORDER).forEach(partition -> {
             int node = preferred.getOrDefault(partition, -1);
             var refusal = errors.getOrDefault(partition, Optional.empty())
                     .map(thrown -> refusal(thrown, node))

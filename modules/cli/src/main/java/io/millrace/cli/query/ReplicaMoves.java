@@ -4,6 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.Table;
 import io.millrace.client.cluster.ReplicaMove;
+import io.millrace.client.topic.PartitionOffsets;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ public final class ReplicaMoves {
         ongoing.values().forEach(reassignment -> nodes.addAll(reassignment.replicas()));
         var sizes = sizes(admin, nodes);
         return ongoing.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(OffsetLookup.PARTITION_ORDER))
+                .sorted(Map.Entry.comparingByKey(PartitionOffsets.ORDER))
                 .map(entry -> new ReplicaMove(
                         entry.getKey(),
                         entry.getValue().addingReplicas(),

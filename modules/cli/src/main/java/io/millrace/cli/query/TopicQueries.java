@@ -3,6 +3,7 @@ package io.millrace.cli.query;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.config.SpellingSuggestion;
 import io.millrace.json.Json;
 import java.util.ArrayList;
@@ -94,7 +95,7 @@ public final class TopicQueries {
                 .map(TopicPartitionInfo::partition)
                 .filter(partition -> selected.isEmpty() || selected.contains(partition))
                 .map(partition -> new TopicPartition(topic.name(), partition))
-                .collect(Collectors.toCollection(() -> new TreeSet<>(OffsetLookup.PARTITION_ORDER)));
+                .collect(Collectors.toCollection(() -> new TreeSet<>(PartitionOffsets.ORDER)));
     }
 
     /// The error for a partition that does not exist.
@@ -154,6 +155,6 @@ public final class TopicQueries {
     }
 
     private static List<TopicPartition> sorted(Collection<TopicPartition> partitions) {
-        return partitions.stream().sorted(OffsetLookup.PARTITION_ORDER).toList();
+        return partitions.stream().sorted(PartitionOffsets.ORDER).toList();
     }
 }

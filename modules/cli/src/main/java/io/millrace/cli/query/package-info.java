@@ -4,8 +4,8 @@
 ///   [io.millrace.cli.query.PreferredLeaders], [io.millrace.cli.query.MinInSyncReplicasWarning],
 ///   [io.millrace.cli.query.PartitionOption]
 /// - reassignments: [io.millrace.cli.query.ReplicaMoves]
-/// - offsets: [io.millrace.cli.query.PlaceOption], [io.millrace.cli.query.OffsetLookup]
-/// - groups and transactions: [io.millrace.cli.query.GroupQueries], [io.millrace.cli.query.TransactionQueries]
+/// - offsets: [io.millrace.cli.query.PlaceOption], [io.millrace.cli.query.ConsumerPositions]
+/// - transactions: [io.millrace.cli.query.TransactionQueries]
 /// - nodes and settings: [io.millrace.cli.query.NodeQueries], [io.millrace.cli.query.QuorumState],
 ///   [io.millrace.cli.query.ConfigTarget]
 @NullMarked

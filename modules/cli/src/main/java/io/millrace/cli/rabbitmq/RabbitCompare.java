@@ -6,7 +6,7 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.OffsetLookup;
+import io.millrace.cli.query.ConsumerPositions;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.rabbitmq.Comparison.Difference;
 import io.millrace.cli.rabbitmq.Comparison.Kind;
@@ -147,8 +147,8 @@ final class RabbitCompare extends AdminCommand {
             throws Exception {
         var rules = new Sighting.Rules(isByHash ? null : idHeader, headers);
         var partitions = consumer.assignment();
-        var offsets = OffsetLookup.of(consumer);
-        var ends = offsets.latest(partitions);
+        var offsets = new ConsumerPositions(consumer);
+        var ends = consumer.endOffsets(partitions);
         TopicPosition start = last == null
                 ? new TopicPosition.Earliest()
                 : new TopicPosition.Since(Math.max(0, window.firstMs() - margin.toMillis()));

@@ -8,14 +8,14 @@ import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InterruptHandler;
 import io.millrace.cli.command.MissingRights;
-import io.millrace.cli.query.GroupQueries;
-import io.millrace.cli.query.OffsetLookup;
+import io.millrace.cli.query.ConsumerPositions;
 import io.millrace.cli.query.PlaceOption;
-import io.millrace.cli.query.ShareGroupOffsets;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.schema.RegistryOptions;
 import io.millrace.cli.schema.SchemaDecoder;
+import io.millrace.client.group.GroupDescription;
 import io.millrace.client.offset.TopicPosition;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.model.access.Operation;
 import java.time.Duration;
@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -201,11 +200,11 @@ public final class Consume extends CliCommand {
             try (var _ = new InterruptHandler(stop, Duration.ofSeconds(10));
                     consumer;
                     var decoder = decode ? createDecoder() : null) {
-                var offsets = new ShareGroupOffsets(admin, name);
-                var earlier = EarlierRecords.of(topic, partitions, offsets, this::noteWithCommand);
+                var kafka = ClusterAdmin.kafka(admin);
+                var earlier = EarlierRecords.of(kafka, name, topic, partitions, this::noteWithCommand);
                 var loop = new ShareConsumeLoop(consumer, printer, max, stop, decoder, this::note);
                 if (follow) loop.follow(topic, earlier);
-                else loop.printAll(partitions, offsets, connectionOptions.timeout(), earlier);
+                else loop.printAll(kafka, name, partitions, connectionOptions.timeout(), earlier);
             } catch (GroupIdNotFoundException e) {
                 throw explainGroupType(e);
             }
@@ -219,7 +218,7 @@ public final class Consume extends CliCommand {
         if (name == null) return thrown;
         boolean isShared;
         try (var admin = connectionOptions.admin(context())) {
-            isShared = GroupQueries.describe(admin, name).type() == GroupType.SHARE;
+            isShared = GroupDescription.of(ClusterAdmin.kafka(admin), name).isShared();
         }
         if (isShared == (shareGroup != null)) return thrown;
         return new CommandException(
@@ -257,7 +256,7 @@ public final class Consume extends CliCommand {
             if (!stop.isRequested() && loop.hasNoPartitions())
                 note("group " + group + " has assigned all partitions to its other members");
         } else {
-            var lookup = OffsetLookup.of(consumer);
+            var lookup = new ConsumerPositions(consumer);
             var first = begin instanceof TopicPosition.Last(long count) && count <= LastRecords.MAX_COUNT
                     ? findLast(consumer, chosen, (int) count)
                     : lookup.resolve(begin, chosen);
@@ -269,7 +268,7 @@ public final class Consume extends CliCommand {
     private Map<TopicPartition, Long> findLast(Consumer<byte[], byte[]> consumer, Set<TopicPartition> chosen, int count)
             throws Exception {
         var search = new LastRecords(consumer, connectionOptions.timeout());
-        var found = search.find(chosen, OffsetLookup.of(consumer).bounds(chosen), count);
+        var found = search.find(chosen, new ConsumerPositions(consumer).bounds(chosen), count);
         if (search.hasTimedOut())
             note("the search for the last records has timed out, so some may be missing; raise --timeout");
         return found;
@@ -282,7 +281,7 @@ public final class Consume extends CliCommand {
         }
         var all = found.stream()
                 .map(p -> new TopicPartition(topic, p.partition()))
-                .collect(Collectors.toCollection(() -> new TreeSet<>(OffsetLookup.PARTITION_ORDER)));
+                .collect(Collectors.toCollection(() -> new TreeSet<>(PartitionOffsets.ORDER)));
         for (int partition : partitions) {
             if (!all.contains(new TopicPartition(topic, partition))) {
                 throw TopicQueries.partitionNotFound(topic, partition, all.size());

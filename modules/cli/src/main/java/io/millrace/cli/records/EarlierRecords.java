@@ -1,14 +1,16 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.query.GroupQueries;
-import io.millrace.cli.query.ShareGroupOffsets;
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.client.group.GroupOffsets;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionOffsets;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Tells the user how a new share group gets the records that a topic had before. Users of other queues expect that
 /// it gets them anyway.
@@ -19,7 +21,8 @@ final class EarlierRecords {
     private static final long MAX_BEGIN_NS = Duration.ofSeconds(10).toNanos();
 
     private final String topic;
-    private final ShareGroupOffsets offsets;
+    private final RequestSender kafka;
+    private final String group;
     private final Consumer<String> notes;
 
     /// The partitions that the group begins with this command. Empty when there is nothing left to say.
@@ -28,9 +31,14 @@ final class EarlierRecords {
     private final long createdNs = System.nanoTime();
 
     private EarlierRecords(
-            String topic, ShareGroupOffsets offsets, Consumer<String> notes, Set<TopicPartition> newPartitions) {
+            RequestSender kafka,
+            String group,
+            String topic,
+            Consumer<String> notes,
+            Set<TopicPartition> newPartitions) {
         this.topic = topic;
-        this.offsets = offsets;
+        this.kafka = kafka;
+        this.group = group;
         this.notes = notes;
         this.newPartitions = newPartitions;
     }
@@ -40,32 +48,32 @@ final class EarlierRecords {
     /// @param partitions of the topic
     /// @param notes      receives messages for the user, which contain commands
     static EarlierRecords of(
-            String topic, Set<TopicPartition> partitions, ShareGroupOffsets offsets, Consumer<String> notes)
+            RequestSender kafka, String group, String topic, Set<TopicPartition> partitions, Consumer<String> notes)
             throws Exception {
         var unknown = new HashSet<>(partitions);
         try {
-            unknown.removeAll(offsets.committed().keySet());
-        } catch (GroupIdNotFoundException _) {
+            unknown.removeAll(GroupOffsets.read(kafka, group, true).committed().keySet());
+        } catch (ClientException e) {
             // Its first member creates the group.
+            if (!e.is(Errors.GROUP_ID_NOT_FOUND)) throw e;
         }
-        return new EarlierRecords(topic, offsets, notes, unknown);
+        return new EarlierRecords(kafka, group, topic, notes, unknown);
     }
 
     /// Called while the group has delivered nothing. Does nothing until it has begun all partitions.
     void explain() throws Exception {
         if (newPartitions.isEmpty()) return;
-        var begun = offsets.committed();
+        var begun = GroupOffsets.read(kafka, group, true).committed();
         boolean haveAllBegun = begun.keySet().containsAll(newPartitions);
         if (!haveAllBegun && System.nanoTime() - createdNs < MAX_BEGIN_NS) return;
-        var next = GroupQueries.endOffsets(offsets.admin(), newPartitions, IsolationLevel.READ_UNCOMMITTED);
+        var next = new PartitionOffsets(kafka).findReachable(newPartitions, OffsetLookup.LATEST);
         begun.forEach((partition, offset) -> next.replace(partition, offset.offset()));
-        var first = GroupQueries.startOffsets(offsets.admin(), newPartitions);
+        var first = new PartitionOffsets(kafka).findReachable(newPartitions, OffsetLookup.EARLIEST);
         boolean hasEarlier = newPartitions.stream()
                 .anyMatch(
                         partition -> next.getOrDefault(partition, 0L) > first.getOrDefault(partition, Long.MAX_VALUE));
         newPartitions = Set.of();
         if (!hasEarlier) return;
-        var group = offsets.group();
         notes.accept(
                 "group %s is new, so it gets only records that are written to %s from now on".formatted(group, topic));
         notes.accept(("  for the earlier ones, stop its members, then type: millrace group reset-offsets %s --topic %s"

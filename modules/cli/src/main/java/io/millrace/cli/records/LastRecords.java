@@ -1,7 +1,7 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.query.OffsetLookup;
 import io.millrace.client.offset.OffsetBounds;
+import io.millrace.client.topic.PartitionOffsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -37,7 +37,7 @@ final class LastRecords {
 
     /// @param count of records in each partition, at most [#MAX_COUNT]
     Map<TopicPartition, Long> find(Set<TopicPartition> partitions, OffsetBounds bounds, int count) {
-        var searches = new TreeMap<TopicPartition, Search>(OffsetLookup.PARTITION_ORDER);
+        var searches = new TreeMap<TopicPartition, Search>(PartitionOffsets.ORDER);
         for (var partition : partitions)
             searches.put(partition, new Search(bounds.startOffset(partition), bounds.endOffset(partition), count));
         var open = new TreeMap<>(searches);
@@ -57,7 +57,7 @@ final class LastRecords {
         }
         hasTimedOut = !open.isEmpty();
         consumer.unsubscribe();
-        var found = new TreeMap<TopicPartition, Long>(OffsetLookup.PARTITION_ORDER);
+        var found = new TreeMap<TopicPartition, Long>(PartitionOffsets.ORDER);
         searches.forEach((partition, search) -> found.put(partition, search.found));
         return found;
     }

@@ -1,7 +1,8 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.query.ShareGroupOffsets;
 import io.millrace.cli.schema.SchemaDecoder;
+import io.millrace.client.RequestSender;
+import io.millrace.client.group.GroupOffsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,8 @@ final class ShareConsumeLoop {
 
     /// Prints until the group has finished these partitions of a topic, or gets nothing for `maxIdle`: other members
     /// may have the remaining records.
-    void printAll(Set<TopicPartition> partitions, ShareGroupOffsets offsets, Duration maxIdle, EarlierRecords earlier)
+    void printAll(
+            RequestSender kafka, String group, Set<TopicPartition> partitions, Duration maxIdle, EarlierRecords earlier)
             throws Exception {
         consumer.subscribe(
                 partitions.stream().map(TopicPartition::topic).distinct().toList());
@@ -77,7 +79,7 @@ final class ShareConsumeLoop {
                 idleSinceNs = System.nanoTime();
                 continue;
             }
-            var lags = offsets.progress().lags();
+            var lags = GroupOffsets.read(kafka, group, true).unfinished();
             if (partitions.stream().allMatch(partition -> Long.valueOf(0).equals(lags.get(partition)))) {
                 if (printed == 0) earlier.explain();
                 return;
@@ -90,7 +92,7 @@ final class ShareConsumeLoop {
             if (remaining == 0) return;
             notes.accept(
                     "group %s delivers nothing now; %d records are with other members, or have to wait, as for a download"
-                            .formatted(offsets.group(), remaining));
+                            .formatted(group, remaining));
             return;
         }
     }

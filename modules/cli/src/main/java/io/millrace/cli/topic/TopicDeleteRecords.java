@@ -7,12 +7,13 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.OffsetLookup;
 import io.millrace.cli.query.PartitionOption;
 import io.millrace.cli.query.PlaceOption;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.query.TopicViews;
 import io.millrace.client.offset.TopicPosition;
+import io.millrace.client.topic.OffsetLookup;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,8 +77,8 @@ final class TopicDeleteRecords extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         var chosen = TopicQueries.partitions(TopicQueries.describe(admin, name), selection.partitions());
-        var lookup = OffsetLookup.of(admin);
-        var from = lookup.earliest(chosen);
+        var lookup = new PartitionOffsets(kafka());
+        var from = lookup.find(chosen, OffsetLookup.EARLIEST);
         var to = targetOffsets(chosen, lookup);
         long count = to.entrySet().stream()
                 .mapToLong(end -> end.getValue() - from.getOrDefault(end.getKey(), 0L))
@@ -93,11 +94,12 @@ final class TopicDeleteRecords extends AdminCommand {
 
     /// The new start offset of each partition. An explicit offset past the end of a partition is refused: it is
     /// probably a mistake.
-    private Map<TopicPartition, Long> targetOffsets(Set<TopicPartition> chosen, OffsetLookup lookup) throws Exception {
+    private Map<TopicPartition, Long> targetOffsets(Set<TopicPartition> chosen, PartitionOffsets lookup)
+            throws Exception {
         var position = PlaceOption.position(before, System.currentTimeMillis());
         var target = lookup.resolve(position, chosen);
         if (position instanceof TopicPosition.At(long offset)) {
-            for (var end : lookup.latest(chosen).entrySet()) {
+            for (var end : lookup.find(chosen, OffsetLookup.LATEST).entrySet()) {
                 if (end.getValue() >= offset) continue;
                 throw new CommandException(
                         ExitCode.FAILED,
@@ -112,7 +114,7 @@ final class TopicDeleteRecords extends AdminCommand {
     private void delete(Admin admin, Map<TopicPartition, Long> from, Map<TopicPartition, Long> to) throws Exception {
         var requests = new HashMap<TopicPartition, RecordsToDelete>();
         to.forEach((partition, offset) -> requests.put(partition, RecordsToDelete.beforeOffset(offset)));
-        var results = new TreeMap<TopicPartition, KafkaFuture<DeletedRecords>>(OffsetLookup.PARTITION_ORDER);
+        var results = new TreeMap<TopicPartition, KafkaFuture<DeletedRecords>>(PartitionOffsets.ORDER);
         results.putAll(admin.deleteRecords(requests).lowWatermarks());
         var changes = new ArrayList<StartOffsetChange>();
         CommandException firstFailure = null;

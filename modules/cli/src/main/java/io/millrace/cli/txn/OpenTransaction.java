@@ -3,7 +3,7 @@ package io.millrace.cli.txn;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
-import io.millrace.cli.query.OffsetLookup;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 record OpenTransaction(TopicPartition partition, ProducerState producer, long firstOffset) {
 
     static final Comparator<OpenTransaction> ORDER = Comparator.comparing(
-                    OpenTransaction::partition, OffsetLookup.PARTITION_ORDER)
+                    OpenTransaction::partition, PartitionOffsets.ORDER)
             .thenComparingLong(OpenTransaction::firstOffset);
 
     /// Partitions per DescribeProducers call.

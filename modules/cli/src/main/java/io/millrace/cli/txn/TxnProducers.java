@@ -4,11 +4,11 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
-import io.millrace.cli.query.OffsetLookup;
 import io.millrace.cli.query.PartitionOption;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.query.TopicViews;
 import io.millrace.cli.query.TransactionQueries;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -97,7 +97,7 @@ final class TxnProducers extends AdminCommand {
                 rows.add(new Row(partition, producer, first.isPresent() ? first.getAsLong() : null));
             }
         });
-        rows.sort(Comparator.comparing(Row::partition, OffsetLookup.PARTITION_ORDER)
+        rows.sort(Comparator.comparing(Row::partition, PartitionOffsets.ORDER)
                 .thenComparing(row -> !row.isOpen())
                 .thenComparingLong(row -> row.producer().producerId()));
         return rows;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.cli.command.CommandContext;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.offset.OffsetMove;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -19,8 +21,8 @@ import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,9 +92,9 @@ class OffsetBackupsTest {
     void aRefusedChangeLeavesNoFile() throws Exception {
         var first = of("billing").saveThenApply(GroupType.CLASSIC, from(1), () -> {});
         assertThrows(
-                GroupNotEmptyException.class,
+                ClientException.class,
                 () -> of("billing").saveThenApply(GroupType.CLASSIC, from(2), () -> {
-                    throw new GroupNotEmptyException("members");
+                    throw new ClientException(new Failure.Refused(Errors.NON_EMPTY_GROUP, "members"));
                 }));
         assertEquals(first, of("billing").latestFile());
         assertThrows(

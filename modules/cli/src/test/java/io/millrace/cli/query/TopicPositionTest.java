@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.offset.OffsetBounds;
 import io.millrace.client.offset.ResetTarget;
 import io.millrace.client.offset.TopicPosition;
 import java.time.Instant;
@@ -23,22 +24,10 @@ class TopicPositionTest {
     private static final TopicPartition P1 = new TopicPartition("orders", 1);
 
     /// Partition 0 holds offsets 5 to 99, partition 1 is empty at 7.
-    private final OffsetLookup lookup = new OffsetLookup() {
-        @Override
-        public Map<TopicPartition, Long> earliest(Set<TopicPartition> partitions) {
-            return Map.of(P0, 5L, P1, 7L);
-        }
-
-        @Override
-        public Map<TopicPartition, Long> latest(Set<TopicPartition> partitions) {
-            return Map.of(P0, 100L, P1, 7L);
-        }
-
-        @Override
-        public Map<TopicPartition, Long> sinceTimestamp(Set<TopicPartition> partitions, long timestampMs) {
-            return Map.of(P0, 42L);
-        }
-    };
+    private static Map<TopicPartition, Long> resolve(TopicPosition position, Set<TopicPartition> partitions) {
+        var bounds = new OffsetBounds(Map.of(P0, 5L, P1, 7L), Map.of(P0, 100L, P1, 7L));
+        return position.offsetsIn(partitions, bounds, Map.of(P0, 42L));
+    }
 
     @Test
     void wordsAndNumbersAreParsed() throws CommandException {
@@ -88,17 +77,17 @@ class TopicPositionTest {
     @Test
     void positionsAreLimitedToTheOffsetsOfThePartition() throws Exception {
         var both = Set.of(P0, P1);
-        assertEquals(Map.of(P0, 5L, P1, 7L), lookup.resolve(new TopicPosition.Earliest(), both));
-        assertEquals(Map.of(P0, 100L, P1, 7L), lookup.resolve(new TopicPosition.Latest(), both));
-        assertEquals(Map.of(P0, 50L, P1, 7L), lookup.resolve(new TopicPosition.At(50), both));
-        assertEquals(Map.of(P0, 5L, P1, 7L), lookup.resolve(new TopicPosition.At(0), both));
-        assertEquals(Map.of(P0, 100L, P1, 7L), lookup.resolve(new TopicPosition.At(5000), both));
-        assertEquals(Map.of(P0, 90L, P1, 7L), lookup.resolve(new TopicPosition.Last(10), both));
-        assertEquals(Map.of(P0, 5L, P1, 7L), lookup.resolve(new TopicPosition.Last(Long.MAX_VALUE), both));
+        assertEquals(Map.of(P0, 5L, P1, 7L), resolve(new TopicPosition.Earliest(), both));
+        assertEquals(Map.of(P0, 100L, P1, 7L), resolve(new TopicPosition.Latest(), both));
+        assertEquals(Map.of(P0, 50L, P1, 7L), resolve(new TopicPosition.At(50), both));
+        assertEquals(Map.of(P0, 5L, P1, 7L), resolve(new TopicPosition.At(0), both));
+        assertEquals(Map.of(P0, 100L, P1, 7L), resolve(new TopicPosition.At(5000), both));
+        assertEquals(Map.of(P0, 90L, P1, 7L), resolve(new TopicPosition.Last(10), both));
+        assertEquals(Map.of(P0, 5L, P1, 7L), resolve(new TopicPosition.Last(Long.MAX_VALUE), both));
     }
 
     @Test
     void aTimeAfterTheLastRecordGivesTheEndOffset() throws Exception {
-        assertEquals(Map.of(P0, 42L, P1, 7L), lookup.resolve(new TopicPosition.Since(1), Set.of(P0, P1)));
+        assertEquals(Map.of(P0, 42L, P1, 7L), resolve(new TopicPosition.Since(1), Set.of(P0, P1)));
     }
 }

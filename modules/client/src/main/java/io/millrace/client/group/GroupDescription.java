@@ -1,6 +1,7 @@
 package io.millrace.client.group;
 
 import io.millrace.client.Call;
+import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import java.io.IOException;
@@ -14,34 +15,69 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.SchemaException;
+import org.jspecify.annotations.Nullable;
 
 /// A group of any kind with its members.
 ///
 /// @param type `consumer` for the protocol of KIP-848, `classic` for the older protocol, `share` or `streams`
 /// @param subscribedTopics what its members or its topology ask for by name, whether it exists or not
-public record GroupDescription(String state, String type, List<Member> members, Set<String> subscribedTopics) {
+/// @param missingTopics the topics for which a streams group waits
+public record GroupDescription(
+        String state,
+        String type,
+        List<Member> members,
+        Set<String> subscribedTopics,
+        Coordination coordination,
+        List<String> missingTopics) {
 
     private static final String CONSUMER = "consumer";
+
+    /// How the members get their partitions. The epochs are -1 in a classic group.
+    ///
+    /// @param node the coordinator
+    /// @param assignor empty if there is none now
+    public record Coordination(int node, String assignor, int epoch, int assignmentEpoch) {}
 
     /// A member of a group.
     ///
     /// @param partitions what it reads, by topic
     /// @param tasks      in a streams group, the names of its tasks by role; otherwise empty
+    /// @param target     what it is going to read; null in classic groups and share groups
+    /// @param processId  null outside a streams group
     public record Member(
             String memberId,
             String clientId,
             String clientHost,
             int epoch,
             Map<String, Set<Integer>> partitions,
-            Map<String, List<String>> tasks) {
+            Map<String, List<String>> tasks,
+            @Nullable String instanceId,
+            @Nullable Map<String, Set<Integer>> target,
+            @Nullable String processId) {
 
         /// A member without tasks.
         public Member(
                 String memberId, String clientId, String clientHost, int epoch, Map<String, Set<Integer>> partitions) {
-            this(memberId, clientId, clientHost, epoch, partitions, Map.of());
+            this(memberId, clientId, clientHost, epoch, partitions, Map.of(), null, null, null);
+        }
+
+        /// Its address, without the slash that nodes put before it.
+        public String host() {
+            return clientHost.replaceFirst("^/", "");
+        }
+    }
+
+    /// Empty if the group does not exist, or its members read a topic that the user may not describe.
+    static Optional<GroupDescription> find(RequestSender kafka, String group) throws IOException, InterruptedException {
+        try {
+            return Optional.of(of(kafka, group));
+        } catch (ClientException e) {
+            if (e.is(Errors.GROUP_ID_NOT_FOUND) || e.is(Errors.TOPIC_AUTHORIZATION_FAILED)) return Optional.empty();
+            throw e;
         }
     }
 
@@ -63,6 +99,9 @@ public record GroupDescription(String state, String type, List<Member> members, 
         if (described.errorCode() != Errors.NONE.code())
             throw coordinator.refusal(
                     Errors.forCode(described.errorCode()), Optional.ofNullable(described.errorMessage()));
+        // older clusters describe a missing group as dead
+        if (described.groupState().equals("Dead"))
+            throw coordinator.refusal(Errors.GROUP_ID_NOT_FOUND, Optional.empty());
         var subscribed = new TreeSet<String>();
         var classicMembers = new ArrayList<Member>();
         for (var member : described.members()) {
@@ -74,9 +113,20 @@ public record GroupDescription(String state, String type, List<Member> members, 
                     partitions
                             .computeIfAbsent(partition.topic(), _ -> new TreeSet<>())
                             .add(partition.partition());
-            classicMembers.add(new Member(member.memberId(), member.clientId(), member.clientHost(), -1, partitions));
+            classicMembers.add(new Member(
+                    member.memberId(),
+                    member.clientId(),
+                    member.clientHost(),
+                    -1,
+                    partitions,
+                    Map.of(),
+                    member.groupInstanceId(),
+                    null,
+                    null));
         }
-        return new GroupDescription(described.groupState(), "classic", classicMembers, subscribed);
+        var coordination = new Coordination(coordinator.node(), described.protocolData(), -1, -1);
+        return new GroupDescription(
+                described.groupState(), "classic", classicMembers, subscribed, coordination, List.of());
     }
 
     /// None during a rebalance, or if the member uses a format of its own, which a coordinator accepts.
@@ -101,11 +151,12 @@ public record GroupDescription(String state, String type, List<Member> members, 
     /// The members of a group with the consumer protocol; empty if the group has the older one, or does not exist.
     private static Optional<GroupDescription> consumerDescription(RequestSender kafka, CoordinatorRequests coordinator)
             throws IOException, InterruptedException {
-        var response = coordinator.send(
+        var response = coordinator.sendIfSupported(
                 kafka,
                 Call.of(new ConsumerGroupDescribeRequestData().setGroupIds(List.of(coordinator.group()))),
                 each -> Errors.forCode(each.groups().getFirst().errorCode()));
-        var described = response.groups().getFirst();
+        if (response.isEmpty()) return Optional.empty();
+        var described = response.get().groups().getFirst();
         var code = Errors.forCode(described.errorCode());
         if (code == Errors.GROUP_ID_NOT_FOUND) return Optional.empty();
         if (code != Errors.NONE) throw coordinator.refusal(code, Optional.ofNullable(described.errorMessage()));
@@ -113,12 +164,31 @@ public record GroupDescription(String state, String type, List<Member> members, 
         var members = new ArrayList<Member>();
         for (var member : described.members()) {
             subscribed.addAll(member.subscribedTopicNames());
-            var partitions = new TreeMap<String, Set<Integer>>();
-            for (var topic : member.assignment().topicPartitions())
-                partitions.put(topic.topicName(), new TreeSet<>(topic.partitions()));
             members.add(new Member(
-                    member.memberId(), member.clientId(), member.clientHost(), member.memberEpoch(), partitions));
+                    member.memberId(),
+                    member.clientId(),
+                    member.clientHost(),
+                    member.memberEpoch(),
+                    partitions(member.assignment()),
+                    Map.of(),
+                    member.instanceId(),
+                    partitions(member.targetAssignment()),
+                    null));
         }
-        return Optional.of(new GroupDescription(described.groupState(), CONSUMER, members, subscribed));
+        var coordination = new Coordination(
+                coordinator.node(), described.assignorName(), described.groupEpoch(), described.assignmentEpoch());
+        return Optional.of(
+                new GroupDescription(described.groupState(), CONSUMER, members, subscribed, coordination, List.of()));
+    }
+
+    private static Map<String, Set<Integer>> partitions(ConsumerGroupDescribeResponseData.Assignment assignment) {
+        var partitions = new TreeMap<String, Set<Integer>>();
+        for (var topic : assignment.topicPartitions())
+            partitions.put(topic.topicName(), new TreeSet<>(topic.partitions()));
+        return partitions;
+    }
+
+    public boolean isShared() {
+        return type.equals("share");
     }
 }

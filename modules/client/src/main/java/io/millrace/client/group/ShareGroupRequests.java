@@ -6,6 +6,7 @@ import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
+import io.millrace.client.group.GroupDescription.Coordination;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.metadata.image.ClusterLevel;
 import java.io.IOException;
@@ -40,11 +41,12 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
     /// The group with its members; empty if there is no such share group.
     public Optional<GroupDescription> describe() throws IOException, InterruptedException {
         if (isBeforeShareGroups()) return Optional.empty();
-        var response = coordinator.send(
+        var response = coordinator.sendIfSupported(
                 kafka,
                 Call.of(new ShareGroupDescribeRequestData().setGroupIds(List.of(coordinator.group()))),
                 each -> Errors.forCode(each.groups().getFirst().errorCode()));
-        var described = response.groups().getFirst();
+        if (response.isEmpty()) return Optional.empty();
+        var described = response.get().groups().getFirst();
         var code = Errors.forCode(described.errorCode());
         if (code == Errors.GROUP_ID_NOT_FOUND) return Optional.empty();
         if (code != Errors.NONE) throw coordinator.refusal(code, Optional.ofNullable(described.errorMessage()));
@@ -58,7 +60,10 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
             members.add(new Member(
                     member.memberId(), member.clientId(), member.clientHost(), member.memberEpoch(), partitions));
         }
-        return Optional.of(new GroupDescription(described.groupState(), "share", members, subscribed));
+        var coordination =
+                new Coordination(coordinator.node(), "", described.groupEpoch(), described.assignmentEpoch());
+        return Optional.of(
+                new GroupDescription(described.groupState(), "share", members, subscribed, coordination, List.of()));
     }
 
     /// How far the group is, by topic and partition, where it has begun. Empty if there is no such share group.
@@ -81,7 +86,8 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
                 if (partition.startOffset() < 0) continue;
                 var lag = Optional.of(partition.lag()).filter(known -> known >= 0);
                 partitions.put(
-                        partition.partitionIndex(), new Progress(new Committed(partition.startOffset(), ""), lag));
+                        partition.partitionIndex(),
+                        new Progress(new Committed(partition.startOffset(), "", partition.leaderEpoch()), lag));
             }
             if (!partitions.isEmpty()) progress.put(topic.topicName(), partitions);
         }

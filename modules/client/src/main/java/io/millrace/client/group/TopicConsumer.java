@@ -1,10 +1,8 @@
 package io.millrace.client.group;
 
-import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.KafkaSession;
-import io.millrace.client.group.ShareGroupRequests.Progress;
 import java.io.IOException;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
@@ -18,28 +16,13 @@ public record TopicConsumer(ListedGroup group, long members, Optional<Long> lag,
     /// Asks the coordinator of the group. Empty if the group has nothing to do with the topic.
     public static Optional<TopicConsumer> find(KafkaSession kafka, ListedGroup group, String topic)
             throws IOException, InterruptedException {
-        var coordinator = new CoordinatorRequests(group.groupId());
-        boolean isShared = group.groupType().equalsIgnoreCase("share");
-        var progress = isShared
-                ? new ShareGroupRequests(kafka, coordinator).progress()
-                : Map.<String, Map<Integer, Progress>>of();
-        var all = isShared ? ShareGroupRequests.offsets(progress) : coordinator.committed(kafka, Map.of(), false);
-        var offsets = all.getOrDefault(topic, Map.of());
+        var offsets =
+                GroupOffsets.read(kafka, group.groupId(), group.groupType().equalsIgnoreCase("share"));
+        var lags = GroupLag.read(kafka, offsets, List.of(), topic::equals);
         long members = countMembers(kafka, group, topic);
-        if (offsets.isEmpty() && members == 0) return Optional.empty();
-
-        var lags = UnreadMessages.lags(kafka, topic, offsets).values();
-        var known = isShared
-                ? progress.getOrDefault(topic, Map.of()).values().stream()
-                        .flatMap(each -> each.lag().stream())
-                        .toList()
-                : lags.stream()
-                        .flatMap(each -> Optional.ofNullable(each.messages()).stream())
-                        .toList();
-        var lag = known.size() == offsets.size() ? known.stream().reduce(Long::sum) : Optional.<Long>empty();
-        var seconds = lags.stream()
-                .flatMap(each -> Optional.ofNullable(each.seconds()).stream())
-                .max(Long::compare);
+        if (lags.isEmpty() && members == 0) return Optional.empty();
+        var lag = GroupLag.total(lags).filter(_ -> lags.stream().allMatch(each -> each.records() != null));
+        var seconds = UnreadMessages.agesSeconds(kafka, lags).values().stream().max(Long::compare);
         return Optional.of(new TopicConsumer(group, members, lag, seconds));
     }
 

@@ -7,8 +7,10 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
@@ -81,6 +83,14 @@ public sealed interface TopicPosition {
         return zoned
                 ? OffsetDateTime.parse(text).toInstant()
                 : LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
+    }
+
+    /// [#offsetIn] for each of the partitions, in their order.
+    default Map<TopicPartition, Long> offsetsIn(
+            Set<TopicPartition> partitions, OffsetBounds bounds, Map<TopicPartition, Long> offsetsAtTime) {
+        var found = new LinkedHashMap<TopicPartition, Long>();
+        for (var partition : partitions) found.put(partition, offsetIn(partition, bounds, offsetsAtTime));
+        return found;
     }
 
     /// The offset of this position in a partition, limited to the range from its first offset to its end.

@@ -59,7 +59,7 @@ public final class OffsetLookup {
         return find(kafka, topic, partitions, LATEST, isolation, false);
     }
 
-    private static Map<Integer, Long> find(
+    static Map<Integer, Long> find(
             RequestSender kafka,
             String topic,
             Collection<Integer> partitions,

@@ -3,6 +3,8 @@ package io.millrace.client.why;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.client.group.GroupDescription;
+import io.millrace.client.group.GroupDescription.Coordination;
+import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class MemberCausesTest {
 
-    private static final GroupDescription ONE_MEMBER = new GroupDescription(
+    private static final GroupDescription ONE_MEMBER = description(
             "Stable",
             "classic",
             List.of(new GroupDescription.Member("app-1", "app", "/10.0.0.7", -1, Map.of("orders", Set.of(0)))),
@@ -83,9 +85,13 @@ class MemberCausesTest {
         assertEquals(Optional.of(behind), Backlog.hottest(List.of(behind, backlog(1, 0, 100))));
     }
 
+    private static GroupDescription description(String state, String type, List<Member> members, Set<String> topics) {
+        return new GroupDescription(state, type, members, topics, new Coordination(1, "", 1, 1), List.of());
+    }
+
     private static Cause slowness(String group, String state, String clientId, Backlog backlog) {
         var member = new GroupDescription.Member("m", clientId, "/10.0.0.7", -1, Map.of("orders", Set.of(0)));
-        var description = new GroupDescription(state, "consumer", List.of(member), Set.of("orders"));
+        var description = description(state, "consumer", List.of(member), Set.of("orders"));
         return new MemberCauses(group, description, List.of(backlog), List.of(), List.of())
                 .findSlowness()
                 .getFirst();
@@ -124,7 +130,7 @@ class MemberCausesTest {
     }
 
     private static List<Cause.Kind> causes(String type, ClientReport... clients) {
-        var description = new GroupDescription("Stable", type, ONE_MEMBER.members(), Set.of());
+        var description = description("Stable", type, ONE_MEMBER.members(), Set.of());
         return kinds(
                 new MemberCauses("g", description, List.of(backlog(0, 9, 0)), List.of(clients), List.of()).find(true));
     }
@@ -146,7 +152,7 @@ class MemberCausesTest {
 
     @Test
     void anEmptyGroupHasTheTopicsThatItsOwnClientsHaveFetched() {
-        var empty = new GroupDescription("Empty", "classic", List.of(), Set.of());
+        var empty = description("Empty", "classic", List.of(), Set.of());
         var clients = List.of(client("app", 0, 0));
         assertEquals(List.of("orders"), MemberCauses.topicsRead("g", empty, clients));
         assertEquals(List.of(), MemberCauses.topicsRead("other", empty, clients));

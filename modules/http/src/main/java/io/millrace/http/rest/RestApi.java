@@ -124,13 +124,16 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("DELETE", "topics/{topic}", DryRun.PARAMETERS, TopicChangeRoutes::delete);
         routes.add("GET", "consumer-groups", none, GroupRoutes::list);
         routes.add("GET", "consumer-groups/{group}", none, GroupRoutes::describe);
-        routes.add("DELETE", "consumer-groups/{group}", none, GroupRoutes::delete);
+        routes.add("DELETE", "consumer-groups/{group}", DryRun.PARAMETERS, GroupRoutes::delete);
         routes.add("DELETE", "consumer-groups/{group}/membership", Set.of("member_id"), members::leave);
         routes.add("GET", "consumer-groups/{group}/offsets", Set.of("topic"), GroupOffsetRoutes::list);
         routes.add("POST", "consumer-groups/{group}/offsets", none, GroupOffsetRoutes::commit);
         routes.add(
-                "DELETE", "consumer-groups/{group}/offsets", Set.of("topic", "partition"), GroupOffsetRoutes::delete);
-        routes.add("POST", "consumer-groups/{group}/offsets/reset", none, OffsetReset::handle);
+                "DELETE",
+                "consumer-groups/{group}/offsets",
+                Set.of("topic", "partition", "dry_run"),
+                GroupOffsetRoutes::delete);
+        routes.add("POST", "consumer-groups/{group}/offsets/reset", DryRun.PARAMETERS, OffsetReset::handle);
         routes.add("POST", "share-groups/{group}/receive", none, new ReceiveRoute(shares, decoder));
         for (var kind : AcknowledgeRoute.Kind.values())
             routes.add("POST", "share-groups/{group}/" + kind.path(), none, new AcknowledgeRoute(shares, kind));

@@ -1,32 +1,31 @@
 package io.millrace.http.rest.group;
 
-import io.millrace.client.Call;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.CoordinatorRequests.Committed;
+import io.millrace.client.FieldNames;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.group.GroupDescription;
-import io.millrace.client.group.ShareGroupRequests;
-import io.millrace.client.group.ShareGroupRequests.Progress;
+import io.millrace.client.group.GroupLag;
+import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.group.UnreadMessages;
-import io.millrace.client.group.UnreadMessages.Lag;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.http.rest.group.OffsetsToCommit.Partition;
+import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
-import io.millrace.json.JsonOutput;
+import io.millrace.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.kafka.common.message.OffsetDeleteRequestData;
-import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
-import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopic;
-import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestTopicCollection;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
 /// `/api/v1/consumer-groups/{group}/offsets`: up to where a group has read.
@@ -38,39 +37,33 @@ public final class GroupOffsetRoutes {
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var group = request.parameter("group");
-        var coordinator = new CoordinatorRequests(group);
-        var committed = coordinator.committed(kafka, Map.of());
-        var progress = committed.isEmpty()
-                ? new ShareGroupRequests(kafka, coordinator).progress()
-                : Map.<String, Map<Integer, Progress>>of();
-        committed.putAll(ShareGroupRequests.offsets(progress));
-        request.option("topic").ifPresent(topic -> committed.keySet().retainAll(Set.of(topic)));
-        var lags = new TreeMap<String, Map<Integer, Lag>>();
-        for (var topic : committed.entrySet())
-            lags.put(topic.getKey(), UnreadMessages.lags(kafka, topic.getKey(), topic.getValue()));
-
-        return RestResponse.json(200, out -> {
-            out.startObject().field("group_id", group).startArray("offsets");
-            committed.forEach((topic, partitions) -> partitions.forEach((partition, offset) -> {
-                var lag = lags.getOrDefault(topic, Map.of()).getOrDefault(partition, Lag.UNKNOWN);
-                var shared = progress.getOrDefault(topic, Map.of()).get(partition);
-                write(topic, partition, offset, out);
-                out.optionalField("end_offset", Optional.ofNullable(lag.endOffset()))
-                        .optionalField("lag", shared == null ? Optional.ofNullable(lag.messages()) : shared.lag())
-                        .optionalField("lag_seconds", Optional.ofNullable(lag.seconds()))
-                        .endObject();
-            }));
-            out.endArray().endObject();
-        });
+        var offsets = GroupOffsets.read(kafka, group, false);
+        if (offsets.committed().isEmpty()) offsets = GroupOffsets.read(kafka, group, true);
+        var lags = GroupLag.read(kafka, offsets, List.of(), topic -> isSelected(request, topic));
+        var ages = UnreadMessages.agesSeconds(kafka, lags);
+        var committed = new ArrayList<Object>();
+        for (var lag : lags) {
+            if (lag.committed() != null)
+                committed.add(fields(lag.partition(), lag.committed())
+                        .put("end_offset", lag.stableEnd())
+                        .put("lag", lag.records())
+                        .put("lag_seconds", ages.get(lag.partition()))
+                        .values());
+        }
+        return RestResponse.ofTree(200, Json.object("group_id", group, "offsets", committed));
     }
 
-    /// Begins an object; the caller ends it.
-    private static void write(String topic, int partition, Committed offset, JsonOutput out) {
-        out.startObject()
-                .field("topic", topic)
-                .field("partition", partition)
-                .field("offset", offset.offset())
-                .field("metadata", offset.metadata());
+    private static boolean isSelected(RestRequest request, String topic) {
+        return request.option("topic").orElse(topic).equals(topic);
+    }
+
+    private static FieldNames.Fields fields(TopicPartition partition, OffsetAndMetadata offset) {
+        return FieldNames.SNAKE_CASE
+                .object()
+                .put("topic", partition.topic())
+                .put("partition", partition.partition())
+                .put("offset", offset.offset())
+                .put("metadata", offset.metadata());
     }
 
     /// `POST`: commits offsets. If the group has members, the member that reads a partition over HTTP commits
@@ -104,12 +97,12 @@ public final class GroupOffsetRoutes {
             out.startObject().startArray("committed");
             for (var partition : wanted.partitions()) {
                 if (failed.containsKey(partition)) continue;
-                write(
-                        wanted.topic(),
-                        partition.partition(),
-                        new Committed(partition.offset(), partition.metadata()),
-                        out);
-                out.endObject();
+                out.startObject()
+                        .field("topic", wanted.topic())
+                        .field("partition", partition.partition())
+                        .field("offset", partition.offset())
+                        .field("metadata", partition.metadata())
+                        .endObject();
             }
             out.endArray();
             if (!failed.isEmpty()) {
@@ -162,51 +155,17 @@ public final class GroupOffsetRoutes {
         int only = (int) request.number("partition", -1, 0, Integer.MAX_VALUE);
         if (only >= 0 && request.option("topic").isEmpty())
             throw Problem.invalid("a partition without its topic", "add topic=NAME");
-        var coordinator = new CoordinatorRequests(group);
-        var shareGroup = new ShareGroupRequests(kafka, coordinator);
-        boolean isShared = shareGroup.describe().isPresent();
-        var committed =
-                isShared ? ShareGroupRequests.offsets(shareGroup.progress()) : coordinator.committed(kafka, Map.of());
-        request.option("topic").ifPresent(topic -> committed.keySet().retainAll(Set.of(topic)));
-        if (isShared) {
-            if (only >= 0)
-                throw Problem.invalid(
-                        "offsets of a share group are deleted in all partitions of a topic", "leave out partition");
-            if (!committed.isEmpty()) shareGroup.deleteOffsets(committed.keySet());
-            return deleted(committed);
-        }
-        if (only >= 0)
-            committed.values().forEach(partitions -> partitions.keySet().retainAll(Set.of(only)));
-        var topics = new OffsetDeleteRequestTopicCollection();
-        committed.forEach((topic, partitions) -> topics.add(new OffsetDeleteRequestTopic()
-                .setName(topic)
-                .setPartitions(partitions.keySet().stream()
-                        .map(partition -> new OffsetDeleteRequestPartition().setPartitionIndex(partition))
-                        .toList())));
-        var response = coordinator.send(
-                kafka,
-                Call.of(new OffsetDeleteRequestData().setGroupId(group).setTopics(topics)),
-                each -> Errors.forCode(each.errorCode()));
-        var code = Errors.forCode(response.errorCode());
-        if (code != Errors.NONE) throw coordinator.refusal(code, Optional.empty());
-        for (var topic : response.topics())
-            for (var partition : topic.partitions())
-                if (partition.errorCode() != Errors.NONE.code())
-                    throw Problem.of(
-                            Errors.forCode(partition.errorCode()),
-                            Optional.empty(),
-                            "partition %d of %s".formatted(partition.partitionIndex(), topic.name()));
-        return deleted(committed);
-    }
-
-    private static RestResponse deleted(Map<String, Map<Integer, Committed>> committed) {
-        return RestResponse.json(200, out -> {
-            out.startObject().startArray("deleted");
-            committed.forEach((topic, partitions) -> partitions.forEach((partition, offset) -> {
-                write(topic, partition, offset, out);
-                out.endObject();
-            }));
-            out.endArray().endObject();
-        });
+        var offsets = GroupOffsets.read(kafka, group);
+        if (offsets.isShared() && only >= 0)
+            throw Problem.invalid(
+                    "offsets of a share group are deleted in all partitions of a topic", "leave out partition");
+        if (offsets.committed().isEmpty()) GroupDescription.of(kafka, group); // fails if there is no such group
+        var deletions =
+                offsets.deletions(each -> isSelected(request, each.topic()) && (only < 0 || only == each.partition()));
+        var deleted = deletions.stream()
+                .map(move -> fields(move.partition(), Objects.requireNonNull(move.from()))
+                        .values())
+                .toList();
+        return DryRun.run(request, offsets.plan(deletions), _ -> RestResponse.ofTree(200, Map.of("deleted", deleted)));
     }
 }

@@ -1,16 +1,12 @@
 package io.millrace.http.rest.group;
 
-import io.millrace.client.ClientException;
-import io.millrace.client.CoordinatorRequests;
-import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.KafkaSession;
-import io.millrace.client.group.ShareGroupRequests;
-import io.millrace.client.offset.OffsetBounds;
-import io.millrace.client.offset.OffsetMove;
+import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.offset.ResetTarget;
 import io.millrace.client.offset.TopicPosition;
-import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;
+import io.millrace.client.topic.PartitionOffsets;
+import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RequestTime;
@@ -18,18 +14,12 @@ import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonFields;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.protocol.Errors;
 
 /// `POST /api/v1/consumer-groups/{group}/offsets/reset`: moves the committed offsets of a group in a topic, or
 /// only says what would change. The group must have no members.
@@ -52,28 +42,15 @@ public final class OffsetReset {
         var kafka = request.kafka();
         var group = request.parameter("group");
         var wanted = RequestJson.parse(request.body().array(), EXAMPLE, OffsetReset::read);
-        var coordinator = new CoordinatorRequests(group);
-        var shareGroup = new ShareGroupRequests(kafka, coordinator);
-        boolean isShared = shareGroup.describe().isPresent();
-        var committed =
-                isShared ? ShareGroupRequests.offsets(shareGroup.progress()) : coordinator.committed(kafka, Map.of());
-        var moves = moves(kafka, wanted, committed.getOrDefault(wanted.topic(), Map.of()));
+        var offsets = GroupOffsets.read(kafka, group);
+        var partitions = partitions(kafka, wanted);
+        var target = target(wanted.to(), System.currentTimeMillis());
+        var moves = offsets.movesTo(target, partitions, new PartitionOffsets(kafka, isolation(wanted.to())));
         if (moves.isEmpty() && ResetTarget.isShift(wanted.to()))
             throw Problem.invalid(
                     "group %s has no committed offsets to shift in the selected partitions".formatted(group),
                     "name a position, such as \"to\": \"earliest\"");
-        var changed = new TreeMap<Integer, Committed>();
-        for (var move : moves) {
-            var to = move.toOffset();
-            if (to != null && !move.isNoOp()) changed.put(move.partition().partition(), new Committed(to, ""));
-        }
-        if (!wanted.isPreview() && !changed.isEmpty())
-            requireMoved(
-                    coordinator,
-                    isShared
-                            ? shareGroup.setOffsets(wanted.topic(), changed)
-                            : coordinator.commit(kafka, wanted.topic(), changed, "", CoordinatorRequests.NO_MEMBER));
-        return RestResponse.json(200, out -> {
+        var response = RestResponse.json(200, out -> {
             out.startObject()
                     .field("group_id", group)
                     .field("topic", wanted.topic())
@@ -87,6 +64,9 @@ public final class OffsetReset {
                         .endObject();
             out.endArray().endObject();
         });
+        // a preview is also for a group that still has members, and for a user that may only look
+        if (wanted.isPreview() && !request.flag("dry_run", false)) return response;
+        return DryRun.run(request, offsets.plan(moves), _ -> response);
     }
 
     private static Wanted read(JsonFields<Problem> json) throws Problem {
@@ -99,7 +79,7 @@ public final class OffsetReset {
                 case "topic" -> topic = json.text();
                 case "to" -> to = json.scalar();
                 case "partition" -> partition = (int) json.number(Integer.MAX_VALUE);
-                case "dry_run" -> isPreview = json.flagOrItsText();
+                case "dry_run" -> isPreview |= json.flagOrItsText();
                 default -> throw json.unknownField();
             }
         }
@@ -107,33 +87,14 @@ public final class OffsetReset {
         return new Wanted(topic, partition, to, isPreview);
     }
 
-    private static List<OffsetMove> moves(KafkaSession kafka, Wanted wanted, Map<Integer, Committed> committed)
-            throws Problem, IOException, InterruptedException {
+    private static List<TopicPartition> partitions(KafkaSession kafka, Wanted wanted)
+            throws IOException, InterruptedException {
         var topic = PartitionLeaders.require(kafka, wanted.topic());
-        var partitions = new TreeSet<Integer>();
-        for (int i = 0; i < topic.partitions().size(); i++) partitions.add(i);
-        if (wanted.partition() >= 0) {
-            PartitionLeaders.requirePartition(kafka, topic, wanted.partition());
-            partitions.retainAll(Set.of(wanted.partition()));
-        }
-        var target = target(wanted.to(), System.currentTimeMillis());
-        if (target instanceof ResetTarget.Shift) partitions.retainAll(committed.keySet());
-
-        var name = topic.name();
-        var bounds = OffsetBounds.of(
-                name,
-                OffsetLookup.find(kafka, name, partitions, OffsetLookup.EARLIEST),
-                OffsetLookup.ends(kafka, name, partitions, isolation(wanted.to())));
-        var timeMs = target.timestampMs();
-        Map<Integer, Long> offsetsAtTime =
-                timeMs.isPresent() ? OffsetLookup.find(kafka, name, partitions, timeMs.get()) : Map.of();
-        var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
-        committed.forEach((partition, offset) ->
-                offsets.put(new TopicPartition(name, partition), new OffsetAndMetadata(offset.offset())));
-        var selected = partitions.stream()
-                .map(partition -> new TopicPartition(name, partition))
+        if (wanted.partition() >= 0) PartitionLeaders.requirePartition(kafka, topic, wanted.partition());
+        return IntStream.range(0, topic.partitions().size())
+                .filter(index -> wanted.partition() < 0 || index == wanted.partition())
+                .mapToObj(index -> new TopicPartition(topic.name(), index))
                 .toList();
-        return target.plan(selected, offsets, bounds, OffsetBounds.inTopic(name, offsetsAtTime));
     }
 
     /// Reads a [ResetTarget]. Numbers have other meanings than in the command line: with a sign, a number is a
@@ -155,19 +116,5 @@ public final class OffsetReset {
     private static IsolationLevel isolation(String to) {
         boolean namesOrigin = to.startsWith("end-") || ResetTarget.isShift(to);
         return namesOrigin ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
-    }
-
-    /// @param codes the results by partition
-    private static void requireMoved(CoordinatorRequests coordinator, Map<Integer, Errors> codes)
-            throws Problem, ClientException {
-        for (var code : codes.values()) {
-            if (code == Errors.UNKNOWN_MEMBER_ID || code == Errors.NON_EMPTY_GROUP)
-                throw Problem.of(
-                        409,
-                        "group in use",
-                        "group %s has members".formatted(coordinator.group()),
-                        "stop them, then move the offsets" + Problem.MEMBERS_OVER_HTTP);
-            if (code != Errors.NONE) throw coordinator.refusal(code, Optional.empty());
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.http.rest.group;
 import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
+import io.millrace.client.group.GroupCatalog;
 import io.millrace.client.group.TopicConsumer;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.route.Problem;
@@ -47,7 +48,7 @@ public final class TopicConsumersRoute {
         long deadlineNs = System.nanoTime() + MAX_TIME.toNanos();
         var consumers = new ArrayList<TopicConsumer>();
         boolean isComplete = true;
-        for (var group : GroupRoutes.all(kafka)) {
+        for (var group : GroupCatalog.read(kafka)) {
             if (System.nanoTime() - deadlineNs >= 0) return new Found(consumers, false);
             try {
                 TopicConsumer.find(kafka, group, topic).ifPresent(consumers::add);

@@ -172,7 +172,9 @@ public final class Problem extends Exception {
                 new Problem(400, "invalid setting", detail, "docs/configuration.md lists all settings", code.name());
             case TOPIC_DELETION_DISABLED ->
                 new Problem(409, "conflict", detail, "set delete.topic.enable=true on the nodes", code.name());
-            case NON_EMPTY_GROUP, POLICY_VIOLATION -> new Problem(409, "conflict", detail, "", code.name());
+            case NON_EMPTY_GROUP ->
+                new Problem(409, "group in use", detail, "stop them first" + MEMBERS_OVER_HTTP, code.name());
+            case POLICY_VIOLATION -> new Problem(409, "conflict", detail, "", code.name());
             case MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE ->
                 new Problem(413, "too large", detail, "the topic's max.message.bytes is the limit", code.name());
             case SECURITY_DISABLED ->

@@ -1,0 +1,108 @@
+package io.millrace.client.group;
+
+import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.CoordinatorRequests.Committed;
+import io.millrace.client.Failure;
+import io.millrace.client.RequestSender;
+import io.millrace.client.offset.OffsetMove;
+import io.millrace.client.offset.ResetTarget;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.plan.Step;
+import io.millrace.client.topic.PartitionOffsets;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/// The offsets of a group of any kind, and the plans that change them.
+///
+/// @param committed  a share group has finished all records before them
+/// @param unfinished how many later offsets a share group has not finished, where that is known
+public record GroupOffsets(
+        String group,
+        boolean isShared,
+        SortedMap<TopicPartition, OffsetAndMetadata> committed,
+        Map<TopicPartition, Long> unfinished) {
+
+    /// Asks the coordinator. A group that does not exist has no offsets.
+    public static GroupOffsets read(RequestSender kafka, String group) throws IOException, InterruptedException {
+        var shareGroup = new ShareGroupRequests(kafka, new CoordinatorRequests(group));
+        return read(kafka, group, shareGroup.describe().isPresent());
+    }
+
+    /// The same for a group whose kind is known.
+    public static GroupOffsets read(RequestSender kafka, String group, boolean isShared)
+            throws IOException, InterruptedException {
+        var coordinator = new CoordinatorRequests(group);
+        var offsets = new GroupOffsets(group, isShared, new TreeMap<>(PartitionOffsets.ORDER), new HashMap<>());
+        if (isShared) {
+            for (var topic :
+                    new ShareGroupRequests(kafka, coordinator).progress().entrySet())
+                topic.getValue()
+                        .forEach((index, each) -> offsets.add(topic.getKey(), index, each.offset(), each.lag()));
+        } else {
+            for (var topic : coordinator.committed(kafka, Map.of(), false).entrySet())
+                topic.getValue().forEach((index, each) -> offsets.add(topic.getKey(), index, each, Optional.empty()));
+        }
+        return offsets;
+    }
+
+    private void add(String topic, int index, Committed offset, Optional<Long> lag) {
+        var partition = new TopicPartition(topic, index);
+        var epoch = Optional.of(offset.leaderEpoch()).filter(known -> known >= 0);
+        committed.put(partition, new OffsetAndMetadata(offset.offset(), epoch, offset.metadata()));
+        lag.ifPresent(known -> unfinished.put(partition, known));
+    }
+
+    /// Looks up where a reset moves the offsets of these partitions.
+    public List<OffsetMove> movesTo(ResetTarget target, Collection<TopicPartition> partitions, PartitionOffsets lookup)
+            throws IOException, InterruptedException {
+        var moved = new ArrayList<>(partitions);
+        if (target instanceof ResetTarget.Shift) moved.retainAll(committed.keySet());
+        var timeMs = target.timestampMs();
+        Map<TopicPartition, Long> atTime = timeMs.isPresent() ? lookup.find(moved, timeMs.get()) : Map.of();
+        return target.plan(moved, committed, lookup.bounds(moved), atTime);
+    }
+
+    /// The moves that delete the selected offsets.
+    public List<OffsetMove> deletions(Predicate<TopicPartition> isSelected) {
+        return committed.keySet().stream()
+                .filter(isSelected)
+                .map(partition -> new OffsetMove(partition, committed.get(partition), null))
+                .toList();
+    }
+
+    /// The plan that makes these moves.
+    ///
+    /// @throws ClientException if a share group would lose only some offsets of a topic: there is no API for that
+    public Plan plan(List<OffsetMove> moves) throws ClientException {
+        var changed = new TreeMap<TopicPartition, OffsetAndMetadata>(PartitionOffsets.ORDER);
+        var deleted = new HashSet<TopicPartition>();
+        for (var move : moves) {
+            if (move.isNoOp()) continue;
+            if (move.to() == null) deleted.add(move.partition());
+            else changed.put(move.partition(), move.to());
+        }
+        var topics = PartitionOffsets.byTopic(deleted);
+        for (var each : committed.keySet())
+            if (isShared && topics.containsKey(each.topic()) && !deleted.contains(each) && !changed.containsKey(each))
+                throw new ClientException(new Failure.Conflict(
+                        "offsets of a share group can be deleted only in all partitions of a topic",
+                        "%s %d has one, too".formatted(each.topic(), each.partition())));
+        var steps = new ArrayList<Step>();
+        if (!changed.isEmpty()) steps.add(new SetOffsets(group, isShared, changed));
+        if (!deleted.isEmpty()) steps.add(new DeleteOffsets(group, isShared, topics));
+        // in a share group, the deletion would take the new offsets of its topics too
+        return Plan.of(isShared ? steps.reversed() : steps);
+    }
+}

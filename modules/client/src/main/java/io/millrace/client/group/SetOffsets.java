@@ -1,0 +1,92 @@
+package io.millrace.client.group;
+
+import io.millrace.client.Call;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.Step;
+import io.millrace.client.topic.PartitionOffsets;
+import io.millrace.model.access.Operation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.AlterShareGroupOffsetsResponse;
+import org.apache.kafka.common.requests.OffsetCommitResponse;
+
+/// Sets offsets of a group without members, all in one request. Creates the group if it does not exist.
+public record SetOffsets(String group, boolean isShared, Map<TopicPartition, OffsetAndMetadata> offsets)
+        implements Step {
+
+    @Override
+    public String description() {
+        var lines = new StringJoiner("\n");
+        offsets.forEach((partition, to) -> lines.add("move group %s to offset %d in partition %d of %s"
+                .formatted(group, to.offset(), partition.partition(), partition.topic())));
+        return lines.toString();
+    }
+
+    @Override
+    public List<Permission> permissions() {
+        return ChangeRules.permissions(
+                Operation.READ,
+                group,
+                PartitionOffsets.byTopic(offsets.keySet()).keySet());
+    }
+
+    @Override
+    public void validate(RequestSender kafka) throws IOException, InterruptedException {
+        var description = GroupDescription.find(kafka, group);
+        if (description.isPresent()) ChangeRules.requireNoMembers(group, description.get());
+    }
+
+    @Override
+    public void run(RequestSender kafka) throws IOException, InterruptedException {
+        if (isShared) send(kafka, Call.of(alteration()), AlterShareGroupOffsetsResponse::new);
+        else send(kafka, Call.of(commit()), OffsetCommitResponse::new);
+    }
+
+    private <R extends ApiMessage> void send(RequestSender kafka, Call<R> call, Function<R, AbstractResponse> wrap)
+            throws IOException, InterruptedException {
+        var codeOf = wrap.andThen(ChangeRules::errorOf);
+        ChangeRules.check(group, codeOf.apply(new CoordinatorRequests(group).send(kafka, call, codeOf)));
+    }
+
+    private OffsetCommitRequestData commit() {
+        var topics = new TreeMap<String, OffsetCommitRequestTopic>();
+        offsets.forEach(
+                (partition, to) -> topics.computeIfAbsent(partition.topic(), new OffsetCommitRequestTopic()::setName)
+                        .partitions()
+                        .add(new OffsetCommitRequestPartition()
+                                .setPartitionIndex(partition.partition())
+                                .setCommittedOffset(to.offset())
+                                .setCommittedLeaderEpoch(to.leaderEpoch().orElse(-1))
+                                .setCommittedMetadata(to.metadata())));
+        return new OffsetCommitRequestData().setGroupId(group).setTopics(List.copyOf(topics.values()));
+    }
+
+    private AlterShareGroupOffsetsRequestData alteration() {
+        var topics = new TreeMap<String, AlterShareGroupOffsetsRequestTopic>();
+        offsets.forEach((partition, to) -> topics.computeIfAbsent(
+                        partition.topic(), new AlterShareGroupOffsetsRequestTopic()::setTopicName)
+                .partitions()
+                .add(new AlterShareGroupOffsetsRequestPartition()
+                        .setPartitionIndex(partition.partition())
+                        .setStartOffset(to.offset())));
+        var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
+        request.topics().addAll(topics.values());
+        return request;
+    }
+}
