@@ -1,15 +1,14 @@
 package io.millrace.cli.dlq;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.client.deadletter.DeadLetter;
+import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "  \"timestamp\",\"state\",\"source\":{\"topic\",\"partition\",\"offset\"},\"writer\",\"group\",",
             "  \"deliveries\",\"reason\"}],\"more\"}"
         })
-final class DlqList extends AdminCommand {
+final class DlqList extends DlqCommand {
 
     private static final int MAX_REASON_LENGTH = 80;
 
@@ -54,13 +53,13 @@ final class DlqList extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        if (topic == null) listTopics(admin);
+        if (topic == null) listTopics();
         else listRecords(admin, topic);
         return ExitCode.OK;
     }
 
-    private void listTopics(Admin admin) throws Exception {
-        var found = DeadLetterTopics.count(admin);
+    private void listTopics() throws Exception {
+        var found = DeadLetterCount.ofAllTopics(kafka());
         if (json) {
             var topics = new ArrayList<Object>();
             found.forEach((name, each) -> topics.add(Json.object(
@@ -80,17 +79,11 @@ final class DlqList extends AdminCommand {
     }
 
     private void listRecords(Admin admin, String name) throws Exception {
-        List<DeadLetter> letters = new ArrayList<>();
-        try (var reader = DeadLetterReader.open(this, connectionOptions, admin, name)) {
-            knowsStates = reader.tryReadProgress(admin);
-            if (!knowsStates) note("you may not see which records were sent back");
-            reader.read(letter -> {
-                if (filter.selection().selects(letter)) letters.add(letter);
-                return letters.size() <= max;
-            });
-        }
-        boolean hasMore = letters.size() > max;
-        if (hasMore) letters.removeLast();
+        var listing = scan(admin, name).list(filter.selection()::selects, max, Long.MAX_VALUE);
+        knowsStates = listing.knowsStates();
+        if (!knowsStates) note("you may not see which records were sent back");
+        boolean hasMore = listing.hasMore();
+        var letters = new ArrayList<>(listing.letters());
         letters.sort(Comparator.comparingLong(letter -> letter.record().timestampMs()));
         if (json) {
             print(Json.object(

@@ -1,18 +1,11 @@
 package io.millrace.cli.dlq;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
-import io.millrace.client.deadletter.DeadLetterPurge;
-import io.millrace.client.deadletter.DeadLetterTopicId;
 import io.millrace.json.Json;
-import java.util.HashMap;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "          millrace dlq purge dlq.billing --older-than 30d --yes",
             "JSON: {\"topic\",\"dryRun\",\"deleted\"}"
         })
-final class DlqPurge extends AdminCommand {
+final class DlqPurge extends DlqCommand {
 
     @Parameters(paramLabel = "TOPIC", description = "A dead-letter topic.")
     private String topic = "";
@@ -56,45 +49,17 @@ final class DlqPurge extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        try (var nodes = NodeConnections.of(admin)) {
-            return execute(admin, nodes);
-        }
-    }
-
-    private int execute(Admin admin, NodeConnections nodes) throws Exception {
-        var id = DeadLetterTopicId.find(nodes, topic);
-        var purge = select(admin);
+        var purge = scan(admin, topic).purge(isRedrivenOnly, beforeMs);
+        purge.plan().check(kafka());
         long count = purge.count();
         if (count > 0 && !isDryRun) {
             var question = "Delete %s of %s? They are lost permanently."
                     .formatted(CountFormat.format(count, "dead letter"), topic);
             confirmation.require(context(), question);
-            id.requireUnchanged(nodes);
-            delete(admin, purge);
+            purge.plan().runChecked(kafka());
         }
         if (json) print(Json.object("topic", topic, "dryRun", isDryRun, "deleted", count));
         else out().println((isDryRun ? "would delete " : "deleted ") + CountFormat.format(count, "dead letter"));
         return ExitCode.OK;
-    }
-
-    private DeadLetterPurge select(Admin admin) throws Exception {
-        try (var reader = DeadLetterReader.open(this, connectionOptions, admin, topic)) {
-            if (isRedrivenOnly) reader.readProgress(admin);
-            else reader.tryReadProgress(admin);
-            var purge = new DeadLetterPurge(topic, isRedrivenOnly, beforeMs, reader.states());
-            reader.read(letter -> {
-                purge.add(letter);
-                return true;
-            });
-            return purge;
-        }
-    }
-
-    private void delete(Admin admin, DeadLetterPurge purge) throws Exception {
-        var requests = new HashMap<TopicPartition, RecordsToDelete>();
-        purge.ends()
-                .forEach((partition, end) ->
-                        requests.put(new TopicPartition(topic, partition), RecordsToDelete.beforeOffset(end)));
-        await(admin.deleteRecords(requests).all());
     }
 }

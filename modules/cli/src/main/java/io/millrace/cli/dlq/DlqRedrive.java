@@ -1,14 +1,11 @@
 package io.millrace.cli.dlq;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.client.deadletter.Redrive;
 import io.millrace.client.deadletter.RedriveOptions;
 import io.millrace.client.deadletter.RedriveOptions.Destination;
-import io.millrace.client.deadletter.RedriveRun;
 import io.millrace.json.Json;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
@@ -40,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "  \"withoutSource\",\"withoutContent\",\"unconfirmed\":{\"TOPIC\":COUNT},\"failed\",",
             "  \"failures\":[{\"partition\",\"offset\",\"source\",\"reason\"}],\"more\"}"
         })
-final class DlqRedrive extends AdminCommand {
+final class DlqRedrive extends DlqCommand {
 
     private static final int MAX_SHOWN_FAILURES = 10;
 
@@ -84,17 +81,10 @@ final class DlqRedrive extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         var options = new RedriveOptions(filter.selection(), destination, max, trustsHeaders, isDryRun);
-        try (var reader = DeadLetterReader.open(this, connectionOptions, admin, topic);
-                var records = new SourceRecords(connectionOptions.properties(context()), connectionOptions.timeout());
-                var nodes = NodeConnections.of(admin)) {
-            var run = RedriveRun.start(nodes, topic, options, records::find);
-            reader.setStates(run.states());
-            reader.read(run::add);
-            var result = run.finish();
-            if (json) printJson(result);
-            else printText(result);
-            return result.failed() == 0 ? ExitCode.OK : ExitCode.FAILED;
-        }
+        var result = scan(admin, topic).redrive(options);
+        if (json) printJson(result);
+        else printText(result);
+        return result.failed() == 0 ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private void printJson(Redrive.Result result) {

@@ -1,6 +1,5 @@
 package io.millrace.cli.dlq;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
@@ -9,10 +8,10 @@ import io.millrace.cli.records.RecordPrinter;
 import io.millrace.client.deadletter.DeadLetter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -28,7 +27,7 @@ import picocli.CommandLine.Parameters;
             "JSON: as in dlq list, and \"key\",\"value\",\"headers\":[{\"key\",\"value\"}]; keyBase64 and valueBase64 for",
             "  bytes that are no text."
         })
-final class DlqShow extends AdminCommand {
+final class DlqShow extends DlqCommand {
 
     private static final Pattern PLACE = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
 
@@ -49,15 +48,12 @@ final class DlqShow extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var found = new ArrayList<DeadLetter>(1);
+
         var normalized = place.replaceAll("\\b0+(?=\\d)", "");
-        try (var reader = DeadLetterReader.open(this, connectionOptions, admin, topic)) {
-            knowsState = reader.tryReadProgress(admin);
-            reader.read(letter -> {
-                if (DeadLetterText.place(letter).equals(normalized)) found.add(letter);
-                return found.isEmpty();
-            });
-        }
+        var listing =
+                scan(admin, topic).list(letter -> DeadLetterText.place(letter).equals(normalized), 1, Long.MAX_VALUE);
+        knowsState = listing.knowsStates();
+        var found = listing.letters();
         if (found.isEmpty())
             throw CommandException.notFound(
                     "%s has no record at %s".formatted(topic, place), "see them with: millrace dlq list " + topic);
@@ -74,8 +70,9 @@ final class DlqShow extends AdminCommand {
         RecordPrinter.putField(tree, "value", Utils.toNullableArray(record.value()));
         tree.put(
                 "headers",
-                RecordPrinter.headersToJson(
-                        ClientRecords.headers(record.headers()).toArray(Header[]::new)));
+                RecordPrinter.headersToJson(record.headers().stream()
+                        .map(header -> new RecordHeader(header.key(), Utils.toNullableArray(header.value())))
+                        .toArray(Header[]::new)));
         print(tree);
     }
 

@@ -1,7 +1,12 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.CoordinatorRequests;
+import io.millrace.client.RequestSender;
 import io.millrace.config.DeadLetterSettings;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -117,5 +122,31 @@ public final class RedriveProgress {
             position = range.getValue();
         }
         return NumberText.write(numbers, MAX_METADATA_LENGTH);
+    }
+
+    /// What was sent back until now, by partition.
+    ///
+    /// @param isStable whether to wait for the open transaction of a redrive, which otherwise does not count
+    public static Map<Integer, RedriveProgress> read(
+            RequestSender kafka, String topic, Collection<Integer> partitions, boolean isStable)
+            throws IOException, InterruptedException {
+        var progress = new TreeMap<Integer, RedriveProgress>();
+        new CoordinatorRequests(groupOf(topic))
+                .committed(kafka, Map.of(topic, partitions), isStable)
+                .getOrDefault(topic, Map.of())
+                .forEach((partition, offset) -> progress.put(partition, of(offset.offset(), offset.metadata())));
+        return progress;
+    }
+
+    /// The same without waiting; null if the user may not know it.
+    static @Nullable Map<Integer, RedriveProgress> readIfPermitted(
+            RequestSender kafka, String topic, Collection<Integer> partitions)
+            throws IOException, InterruptedException {
+        try {
+            return read(kafka, topic, partitions, false);
+        } catch (ClientException e) {
+            if (e.isMissingRight()) return null;
+            throw e;
+        }
     }
 }

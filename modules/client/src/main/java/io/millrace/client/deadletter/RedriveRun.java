@@ -9,9 +9,7 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.LogRecord;
 import java.io.IOException;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -48,15 +46,11 @@ public final class RedriveRun {
         var id = DeadLetterTopicId.find(kafka, topic);
         var group = new CoordinatorRequests(RedriveProgress.groupOf(topic));
         var producer = options.isPreview() ? null : TransactionalProducer.start(kafka, group.group());
-        var progress = new TreeMap<Integer, RedriveProgress>();
+
         var partitions = TopicMetadata.find(kafka, topic, false).partitions().stream()
                 .map(each -> each.partitionIndex())
                 .toList();
-        group.committed(kafka, Map.of(topic, partitions), producer != null)
-                .getOrDefault(topic, Map.of())
-                .forEach((partition, offset) ->
-                        progress.put(partition, RedriveProgress.of(offset.offset(), offset.metadata())));
-        this.states = new DeadLetterStates(progress);
+        this.states = new DeadLetterStates(RedriveProgress.read(kafka, topic, partitions, producer != null));
         this.redrive = new Redrive(topic, options.selection(), options.max(), states);
         this.transactions =
                 producer == null ? null : new RedriveTransactions(kafka, id, producer, group, redrive, states);

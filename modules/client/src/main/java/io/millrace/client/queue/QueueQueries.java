@@ -1,7 +1,6 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
-import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.deadletter.DeadLetterCount;
@@ -15,10 +14,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -163,21 +160,11 @@ public final class QueueQueries {
             var ends = topic.offsets(kafka, OffsetLookup.LATEST);
             return firsts.equals(ends)
                     ? Long.valueOf(0)
-                    : DeadLetterCount.of(firsts, ends, redriven(topic)).waiting();
+                    : DeadLetterCount.of(firsts, ends, RedriveProgress.read(kafka, name, ends.keySet(), false))
+                            .waiting();
         } catch (ClientException | UnansweredException e) {
             LOG.debug("the dead letters in {} are not counted", name, e);
             return null;
         }
-    }
-
-    private Map<Integer, RedriveProgress> redriven(QueueTopic topic) throws IOException, InterruptedException {
-        var committed = new CoordinatorRequests(RedriveProgress.groupOf(topic.name()))
-                .committed(kafka, Map.of(topic.name(), topic.leaders().keySet()), false);
-        var progress = new TreeMap<Integer, RedriveProgress>();
-        committed
-                .getOrDefault(topic.name(), Map.of())
-                .forEach((partition, offset) ->
-                        progress.put(partition, RedriveProgress.of(offset.offset(), offset.metadata())));
-        return progress;
     }
 }

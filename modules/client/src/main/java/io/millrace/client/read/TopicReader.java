@@ -3,7 +3,7 @@ package io.millrace.client.read;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
-import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionLeaders;
@@ -74,7 +74,7 @@ public final class TopicReader {
     ///
     /// @param max of messages; less are returned if they are large
     /// @throws ClientException with a retriable error if there is neither a message nor the end within `timeout`
-    public List<StoredMessage> readWithRetries(KafkaSession kafka, int max, Duration timeout)
+    public List<StoredMessage> readWithRetries(RequestSender kafka, int max, Duration timeout)
             throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (true) {
@@ -94,7 +94,7 @@ public final class TopicReader {
     /// Reads what there is now. An empty result is not the end if a partition is [#missing].
     ///
     /// @param max of messages; less are returned if they are large
-    public List<StoredMessage> read(KafkaSession kafka, int max) throws IOException, InterruptedException {
+    public List<StoredMessage> read(RequestSender kafka, int max) throws IOException, InterruptedException {
         FETCHES.acquire();
         var before = positions();
         try {
@@ -107,7 +107,7 @@ public final class TopicReader {
         }
     }
 
-    private List<StoredMessage> fetchAll(KafkaSession kafka, int max) throws IOException, InterruptedException {
+    private List<StoredMessage> fetchAll(RequestSender kafka, int max) throws IOException, InterruptedException {
         var messages = new ArrayList<StoredMessage>();
         boolean hasAdvanced = true;
         boolean isBehind = false;
@@ -117,7 +117,7 @@ public final class TopicReader {
             isBehind = false;
             var byLeader = PartitionLeaders.group(kafka, topic, partitionsInTurn());
             if (byLeader.values().stream().mapToInt(List::size).sum() < positions.size()) {
-                if (kafka.image().readableTopic(topic).isEmpty())
+                if (!PartitionLeaders.exists(kafka, topic))
                     throw PartitionLeaders.missing(kafka, topic, "topic " + topic);
                 missing = Errors.LEADER_NOT_AVAILABLE;
             }
@@ -142,7 +142,7 @@ public final class TopicReader {
         return first;
     }
 
-    private List<PartitionData> fetch(KafkaSession kafka, int leader, List<Integer> partitions, int max)
+    private List<PartitionData> fetch(RequestSender kafka, int leader, List<Integer> partitions, int max)
             throws InterruptedException {
         int maxBytes = Math.clamp(max * TYPICAL_MESSAGE_BYTES, MIN_FETCH_BYTES, MAX_FETCH_BYTES);
         var wanted = new FetchTopic().setTopic(topic);
@@ -168,7 +168,7 @@ public final class TopicReader {
     }
 
     /// Takes over what a leader has sent. Returns whether the position has changed.
-    private boolean take(KafkaSession kafka, PartitionData data, int max, List<StoredMessage> messages)
+    private boolean take(RequestSender kafka, PartitionData data, int max, List<StoredMessage> messages)
             throws IOException, InterruptedException {
         int partition = data.partitionIndex();
         long position = positions.getOrDefault(partition, 0L);
@@ -191,7 +191,7 @@ public final class TopicReader {
         return found.nextOffset() != position;
     }
 
-    private CommittedRecords committedRecords(KafkaSession kafka, PartitionData data, long position, int max)
+    private CommittedRecords committedRecords(RequestSender kafka, PartitionData data, long position, int max)
             throws ClientException, InterruptedException {
         try {
             return CommittedRecords.of(data, position, max);
@@ -207,14 +207,14 @@ public final class TopicReader {
         }
     }
 
-    private ClientException refusal(KafkaSession kafka, Errors code, int partition) throws InterruptedException {
+    private ClientException refusal(RequestSender kafka, Errors code, int partition) throws InterruptedException {
         return TopicMetadata.refusal(
                 kafka, code, topic, "partition %d of %s".formatted(partition, topic), Operation.READ);
     }
 
     /// Where to continue when the partition does not have the wanted offset. Messages that were deleted are
     /// skipped.
-    private long validPosition(KafkaSession kafka, int partition, long position)
+    private long validPosition(RequestSender kafka, int partition, long position)
             throws IOException, InterruptedException {
         var partitions = Set.of(partition);
         long first = OffsetLookup.find(kafka, topic, partitions, OffsetLookup.EARLIEST)

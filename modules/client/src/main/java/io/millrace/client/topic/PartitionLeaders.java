@@ -45,7 +45,7 @@ public final class PartitionLeaders {
                         Collectors.mapping(each -> each.partitionIndex(), Collectors.toList())));
     }
 
-    static boolean exists(RequestSender kafka, String topic) throws IOException, InterruptedException {
+    public static boolean exists(RequestSender kafka, String topic) throws IOException, InterruptedException {
         return kafka instanceof KafkaSession session
                 ? session.image().readableTopic(topic).isPresent()
                 : !TopicMetadata.require(kafka, topic).partitions().isEmpty();

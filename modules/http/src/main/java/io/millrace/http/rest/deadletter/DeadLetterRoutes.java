@@ -1,15 +1,10 @@
 package io.millrace.http.rest.deadletter;
 
-import io.millrace.client.Call;
-import io.millrace.client.KafkaSession;
 import io.millrace.client.deadletter.DeadLetter;
 import io.millrace.client.deadletter.DeadLetterCount;
-import io.millrace.client.deadletter.DeadLetterPurge;
+import io.millrace.client.deadletter.DeadLetterScan;
 import io.millrace.client.deadletter.DeadLetterSelection;
-import io.millrace.client.deadletter.DeadLetterTopicId;
 import io.millrace.client.read.StoredMessage;
-import io.millrace.client.topic.OffsetLookup;
-import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.message.MessageWriter;
 import io.millrace.http.rest.route.Problem;
@@ -19,17 +14,10 @@ import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonFields;
 import io.millrace.json.JsonOutput;
-import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import org.apache.kafka.common.message.DeleteRecordsRequestData;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
-import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
-import org.apache.kafka.common.protocol.Errors;
 
 /// `/api/v1/dlq`: shows and deletes dead letters. [RedriveRoute] sends them back.
 public final class DeadLetterRoutes {
@@ -40,23 +28,14 @@ public final class DeadLetterRoutes {
             "for example {\"redriven\": true, \"until\": \"2026-12-24T18:00:00Z\", \"dry_run\": true}";
     private static final int MAX_MESSAGES = 1_000;
     private static final long MAX_BYTES = 4 << 20;
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final DeadLetterScan.Limits LIMITS =
+            new DeadLetterScan.Limits(Duration.ofSeconds(20), Duration.ofSeconds(10));
 
     private DeadLetterRoutes() {}
 
     /// `GET dlq`: the topics of share groups, and those whose names say that they have dead letters.
     public static RestResponse topics(RestRequest request) throws Problem, IOException, InterruptedException {
-        var kafka = request.kafka();
-        var found = new TreeMap<String, DeadLetterCount>();
-        for (var topic : TopicMetadata.all(kafka)) {
-            var setting =
-                    kafka.image().config(ConfigResource.topic(topic.name())).get(DeadLetterSelection.TOPIC_SETTING);
-            if (!DeadLetterSelection.isDeadLetterTopic(topic.name(), setting)) continue;
-            var firsts = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.EARLIEST);
-            var ends = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.LATEST);
-            var progress = DeadLetterScan.permittedProgress(kafka, topic.name(), firsts.keySet());
-            found.put(topic.name(), DeadLetterCount.of(firsts, ends, progress));
-        }
+        var found = DeadLetterCount.ofAllTopics(request.kafka());
         return RestResponse.json(200, out -> {
             out.startObject().startArray("topics");
             found.forEach((name, each) -> out.startObject()
@@ -78,24 +57,11 @@ public final class DeadLetterRoutes {
                 request.query().get("group"),
                 until.isEmpty() ? Long.MAX_VALUE : RequestTime.parse("until", until.get()));
         long max = request.number("max", 100, 1, MAX_MESSAGES);
-        var scan = new DeadLetterScan(request.kafka(), topic);
-        boolean knowsStates = scan.tryReadProgress();
-        var letters = new ArrayList<DeadLetter>();
-        long[] sizeBytes = {0};
-        boolean[] hasMore = {false};
-        boolean isComplete = scan.read(letter -> {
-            if (!selection.selects(letter)) return true;
-            hasMore[0] = letters.size() >= max || sizeBytes[0] >= MAX_BYTES;
-            if (hasMore[0]) return false;
-            var copy = letter.record().copy();
-            letters.add(new DeadLetter(letter.partition(), copy, letter.origin(), letter.state()));
-            sizeBytes[0] += copy.sizeBytes();
-            return true;
-        });
+        var listing = scan(request).list(selection::selects, max, MAX_BYTES);
         return RestResponse.json(200, out -> {
             out.startObject().field("topic", topic).startArray("dead_letters");
-            for (var letter : letters) write(topic, letter, knowsStates, out);
-            out.endArray().field("more", hasMore[0] || !isComplete).endObject();
+            for (var letter : listing.letters()) write(topic, letter, listing.knowsStates(), out);
+            out.endArray().field("more", listing.hasMore()).endObject();
         });
     }
 
@@ -144,44 +110,22 @@ public final class DeadLetterRoutes {
     public static RestResponse purge(RestRequest request) throws Problem, IOException, InterruptedException {
         var topic = request.parameter("topic");
         var wanted = RequestJson.parse(request.body().array(), PURGE_EXAMPLE, Purge::read);
-        var scan = new DeadLetterScan(request.kafka(), topic);
-        var id = DeadLetterTopicId.find(request.kafka(), topic);
-        if (wanted.isRedrivenOnly()) scan.readProgress();
-        else scan.tryReadProgress();
-        var purge = new DeadLetterPurge(topic, wanted.isRedrivenOnly(), wanted.beforeMs(), scan.states());
-        boolean isComplete = scan.read(letter -> {
-            purge.add(letter);
-            return true;
-        });
-        id.requireUnchanged(request.kafka());
-        if (!wanted.isPreview())
-            for (var end : purge.ends().entrySet()) delete(request.kafka(), topic, end.getKey(), end.getValue());
+        var scan = scan(request);
+        var purge = scan.purge(wanted.isRedrivenOnly(), wanted.beforeMs());
+        purge.plan().check(request.kafka());
+        if (!wanted.isPreview()) purge.plan().runChecked(request.kafka());
         return RestResponse.json(
                 200,
                 out -> out.startObject()
                         .field("topic", topic)
                         .field("dry_run", wanted.isPreview())
                         .field("deleted_messages", purge.count())
-                        .field("more", !isComplete)
+                        .field("more", !scan.isComplete())
                         .endObject());
     }
 
-    private static void delete(KafkaSession kafka, String topic, int partition, long end)
-            throws Problem, IOException, InterruptedException {
-        var deletion = new DeleteRecordsPartition().setPartitionIndex(partition).setOffset(end);
-        var wanted = new DeleteRecordsTopic().setName(topic);
-        wanted.partitions().add(deletion);
-        var request = new DeleteRecordsRequestData().setTimeoutMs((int) TIMEOUT.toMillis());
-        request.topics().add(wanted);
-        var leaders = PartitionLeaders.group(kafka, topic, Set.of(partition));
-        if (leaders.isEmpty()) throw Problem.of(Errors.LEADER_NOT_AVAILABLE, Optional.empty(), "topic " + topic);
-        var response = kafka.send(leaders.keySet().iterator().next(), Call.of(request), TIMEOUT);
-        for (var result : response.topics())
-            for (var each : result.partitions())
-                if (each.errorCode() != Errors.NONE.code())
-                    throw Problem.of(
-                            Errors.forCode(each.errorCode()),
-                            Optional.empty(),
-                            "partition %d of %s".formatted(partition, topic));
+    static DeadLetterScan scan(RestRequest request) throws IOException, InterruptedException {
+        return new DeadLetterScan(
+                request.kafka(), TopicMetadata.require(request.kafka(), request.parameter("topic")), LIMITS);
     }
 }

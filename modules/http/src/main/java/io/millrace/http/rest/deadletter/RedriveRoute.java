@@ -1,15 +1,10 @@
 package io.millrace.http.rest.deadletter;
 
 import io.millrace.client.ClientException;
-import io.millrace.client.Failure;
-import io.millrace.client.KafkaSession;
-import io.millrace.client.deadletter.DeadLetterOrigin;
 import io.millrace.client.deadletter.DeadLetterSelection;
 import io.millrace.client.deadletter.Redrive;
 import io.millrace.client.deadletter.RedriveOptions;
 import io.millrace.client.deadletter.RedriveOptions.Destination;
-import io.millrace.client.deadletter.RedriveRun;
-import io.millrace.client.read.TopicReader;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RequestTime;
@@ -17,9 +12,7 @@ import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonFields;
 import io.millrace.json.JsonOutput;
-import io.millrace.model.record.LogRecord;
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /// `POST /api/v1/dlq/{topic}/redrive`: sends dead letters back to their share group or their topic, each once.
 public final class RedriveRoute {
@@ -30,13 +23,9 @@ public final class RedriveRoute {
 
     public static RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
         var options = RequestJson.parse(request.body().array(), EXAMPLE, RedriveRoute::readOptions);
-        var kafka = request.kafka();
         var topic = request.parameter("topic");
-        var scan = new DeadLetterScan(kafka, topic);
-        var run = RedriveRun.start(kafka, topic, options, origin -> read(kafka, origin));
-        scan.setStates(run.states());
-        boolean isComplete = scan.read(run::add);
-        var result = run.finish();
+        var scan = DeadLetterRoutes.scan(request);
+        var result = scan.redrive(options);
         boolean lacksRights = result.failed() > 0
                 && result.failures().stream().allMatch(each -> each.cause().isMissingRight());
         if (lacksRights && result.redriven() == 0)
@@ -47,7 +36,7 @@ public final class RedriveRoute {
                     .field("to", options.to().toString())
                     .field("dry_run", options.isPreview());
             write(result, out);
-            out.field("more", result.hasMore() || !isComplete).endObject();
+            out.field("more", result.hasMore() || !scan.isComplete()).endObject();
         });
     }
 
@@ -106,19 +95,5 @@ public final class RedriveRoute {
                     .field("reason", failure.cause().detail())
                     .endObject();
         out.endArray();
-    }
-
-    /// See [RedriveRun.SourceReader#find].
-    static @Nullable LogRecord read(KafkaSession kafka, DeadLetterOrigin origin)
-            throws IOException, InterruptedException {
-        var reader = new TopicReader(origin.topic(), false);
-        reader.seek(origin.partition(), origin.offset());
-        try {
-            var found = reader.readWithRetries(kafka, 1, DeadLetterScan.READ_TIMEOUT);
-            return found.isEmpty() ? null : found.getFirst().toLogRecord();
-        } catch (ClientException e) {
-            if (e.isMissingRight() || e.failure() instanceof Failure.OffsetAfterEnd) return null;
-            throw e;
-        }
     }
 }

@@ -1,15 +1,18 @@
-package io.millrace.http.rest.deadletter;
+package io.millrace.client.deadletter;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.client.deadletter.DeadLetterOrigin;
 import io.millrace.client.deadletter.DeadLetterOrigin.Writer;
 import io.millrace.client.read.TopicInMemory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +26,14 @@ final class SlowReadsTest {
             .withEmptyFetch(Errors.KAFKA_STORAGE_ERROR, -1)
             .withEmptyFetch(Errors.NONE, -1);
 
+    private static DeadLetterScan scan(TopicInMemory kafka) {
+        var described = new MetadataResponseTopic()
+                .setName(TopicInMemory.NAME)
+                .setPartitions(List.of(new MetadataResponsePartition()));
+        return new DeadLetterScan(
+                kafka, described, new DeadLetterScan.Limits(Duration.ofSeconds(20), Duration.ofSeconds(10)));
+    }
+
     private static DeadLetterOrigin origin(long offset) {
         return new DeadLetterOrigin(Writer.SHARE_GROUP, TopicInMemory.NAME, null, 0, offset, "billing", 1, "");
     }
@@ -30,19 +41,21 @@ final class SlowReadsTest {
     @Test
     void aScanWaitsForItsDeadLetters() throws Exception {
         var offsets = new ArrayList<Long>();
-        boolean isComplete = new DeadLetterScan(topic, TopicInMemory.NAME)
-                .read(letter -> offsets.add(letter.record().offset()));
+        var scan = scan(topic);
+        scan.read(
+                new DeadLetterStates(Map.of()),
+                letter -> offsets.add(letter.record().offset()));
         assertEquals(List.of(0L, 1L), offsets);
-        assertTrue(isComplete);
+        assertTrue(scan.isComplete());
     }
 
     @Test
     void aRedriveWaitsForTheRecordAtTheSource() throws Exception {
-        assertNotNull(RedriveRoute.read(topic, origin(1)));
+        assertNotNull(scan(topic).readSource(origin(1)));
     }
 
     @Test
     void aRedriveDoesNotWaitForADeletedRecord() throws Exception {
-        assertNull(RedriveRoute.read(new TopicInMemory().with("a").withStart(0, 1), origin(0)));
+        assertNull(scan(new TopicInMemory().with("a").withStart(0, 1)).readSource(origin(0)));
     }
 }
