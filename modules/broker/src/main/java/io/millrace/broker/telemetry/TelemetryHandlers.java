@@ -76,13 +76,23 @@ public final class TelemetryHandlers {
         var response = new GetTelemetrySubscriptionsResponseData()
                 .setErrorCode(context.countError(code).code());
         if (code != Errors.NONE) return Promise.completed(response);
-        return Promise.completed(response.setClientInstanceId(id)
+        // librdkafka logs a line when it gets an id, and asks again without an id. Java's client insists on an id.
+        boolean needsId = !requested.prefixes().isEmpty() || !isLibrdkafka(context);
+        return Promise.completed(response.setClientInstanceId(needsId ? id : request.clientInstanceId())
                 .setSubscriptionId(requested.subscriptionId(id))
                 .setAcceptedCompressionTypes(List.of(CompressionType.GZIP.id))
                 .setPushIntervalMs(requested.intervalMs())
                 .setTelemetryMaxBytes(settings.apply(context.image()).get(TelemetrySettings.MAX_BYTES))
                 .setDeltaTemporality(false)
                 .setRequestedMetrics(requested.prefixes()));
+    }
+
+    /// The libraries that are built on it send names of their own.
+    private static boolean isLibrdkafka(RequestContext context) {
+        var client = context.connectionState().client();
+        return client.software().contains("rdkafka")
+                || client.software().startsWith("confluent-kafka")
+                || client.version().contains("rdkafka");
     }
 
     /// Takes the metrics of a client.

@@ -120,6 +120,19 @@ class TelemetryHandlersTest {
     }
 
     @Test
+    void librdkafkaGetsAnIdOnlyWhenItsMetricsAreWanted() {
+        var request = new GetTelemetrySubscriptionsRequestData();
+        var context = context(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, request);
+        context.connectionState().client().setSoftware("librdkafka", "2.14.0");
+        assertEquals(
+                Uuid.ZERO_UUID, handlers.subscribe(context, request).value().clientInstanceId());
+        assertEquals(INSTANCE, subscribe().clientInstanceId(), "other clients");
+
+        define("all", "*", 1_000, "");
+        assertEquals(INSTANCE, handlers.subscribe(context, request).value().clientInstanceId());
+    }
+
+    @Test
     void onlyTheFirstAndTheLastPushMayBeEarly() {
         var request = firstPush();
         assertEquals(Errors.NONE, push(0, request));
