@@ -70,12 +70,17 @@ final class ProtocolMigrationRules {
             ClassicGroup group, GroupCommand.ConsumerGroupHeartbeat cause, Context context) {
         var records = new ArrayList<GroupRecord>();
         records.add(new GroupDeleted(group.id()));
-        boolean isAllowed = context.consumers().migration().mayUpgrade()
-                && group.metadata().isConsumerProtocol()
-                && group.members().size() <= context.consumers().maxMembers();
-        if (!isAllowed || !upgrade(group, context, records)) {
-            return Decision.reply(cause.token(), new Refused(Errors.GROUP_ID_NOT_FOUND));
-        }
+        if (!context.consumers().migration().mayUpgrade()) return refuseUpgrade(cause, "online upgrade is disabled");
+        if (!group.metadata().isConsumerProtocol())
+            return refuseUpgrade(cause, "the group does not use the consumer embedded protocol");
+        if (group.members().size() > context.consumers().maxMembers())
+            return refuseUpgrade(cause, "the group size exceeds the consumer group maximum size");
+        if (!upgrade(group, context, records))
+            return refuseUpgrade(
+                    cause,
+                    "an unsupported custom assignor is in use, or the embedded consumer protocol is malformed."
+                            + " Switch its members to a default assignor first");
+
         var effects = new ArrayList<Effect<GroupCommand, GroupResponse>>();
         effects.add(new Effect.CancelTimer<>(TimerKeys.join(group.id())));
         effects.add(new Effect.CancelTimer<>(TimerKeys.sync(group.id())));
@@ -93,6 +98,13 @@ final class ProtocolMigrationRules {
             effects.add(HeartbeatRules.sessionTimer(group, member));
         }
         return decideAfter(records, effects, cause, context);
+    }
+
+    /// With Kafka's code and words.
+    private static Decision<GroupCommand, GroupRecord, GroupResponse> refuseUpgrade(
+            GroupCommand.ConsumerGroupHeartbeat cause, String reason) {
+        var message = "Cannot upgrade classic group %s to consumer group because %s.".formatted(cause.group(), reason);
+        return Decision.reply(cause.token(), new Refused(Errors.GROUP_ID_NOT_FOUND, message));
     }
 
     /// Adds the records of the consumer group. Returns false if a member's metadata or assignment cannot be read.

@@ -248,7 +248,9 @@ class ProtocolMigrationRulesTest {
     @Test
     void aGroupWithAnotherProtocolTypeIsNotUpgraded() {
         shard.stableGroupOf(2);
-        assertEquals(Errors.GROUP_ID_NOT_FOUND, new TestGroupConsumer("anna", "orders").heartbeat(shard));
+        var refused = shard.call(GroupResponse.Refused.class, new TestGroupConsumer("anna", "orders")::request);
+        assertEquals(Errors.GROUP_ID_NOT_FOUND, refused.code());
+        assertTrue(String.valueOf(refused.reason()).startsWith("Cannot upgrade classic group"), refused.reason());
         assertEquals("Stable", shard.state());
     }
 
