@@ -11,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 /// smallest `share.session.timeout.ms` that can be set for a group.
 public final class GroupSettingRanges {
 
+    /// No server allows a longer `share.record.lock.duration.ms`: 12 hours.
+    public static final int MAX_LOCK_MS = 12 * 3_600_000;
+
+    /// No server allows a larger `share.delivery.count.limit`: the first delivery and 1,000 retries.
+    public static final int MAX_DELIVERIES = 1_001;
+
     /// The range of one setting of a group.
     ///
     /// @param setting the name of the group's setting
@@ -57,11 +63,13 @@ public final class GroupSettingRanges {
             new Range(
                     "share.record.lock.duration.ms",
                     key("group.share.min.record.lock.duration.ms", 15_000, 1_000, 30_000),
-                    key("group.share.max.record.lock.duration.ms", 60_000, 30_000, 3_600_000)),
+                    key("group.share.max.record.lock.duration.ms", MAX_LOCK_MS, 30_000, MAX_LOCK_MS)
+                            .differsFromKafka("a queue of long jobs needs no restart of the nodes")),
             new Range(
                     "share.delivery.count.limit",
                     key("group.share.min.delivery.count.limit", 2, 2, 5),
-                    key("group.share.max.delivery.count.limit", 10, 5, 25)),
+                    key("group.share.max.delivery.count.limit", MAX_DELIVERIES, 5, MAX_DELIVERIES)
+                            .differsFromKafka("a queue with many retries needs no restart of the nodes")),
             new Range(
                     "share.partition.max.record.locks",
                     key("group.share.min.partition.max.record.locks", 100, 100, 2_000),

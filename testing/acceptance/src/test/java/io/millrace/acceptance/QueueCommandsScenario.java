@@ -166,9 +166,9 @@ class QueueCommandsScenario {
 
     @Test
     void nothingIsMadeOfBadValuesOrTakenNames() {
-        assertRefused("queue create Q --retries 10", "group.share.max.delivery.count.limit=11");
-        assertRefused("queue create Q --retries 0", "1 to 24 retries");
-        assertRefused("queue create Q --lock 5m", "group.share.max.record.lock.duration.ms=300000");
+        assertRefused("queue create Q --retries 1001", "1 to 1000 retries");
+        assertRefused("queue create Q --retries 0", "1 to 1000 retries");
+        assertRefused("queue create Q --lock 13h", "between a second and 12 hours");
         assertRefused("queue create Q --lock 2s", "group.share.min.record.lock.duration.ms=2000");
         assertRefused("queue create Q --retries 2 --delay 999999w", "delivery.delay.ms");
         assertRefused("queue create Q/x", "named like a topic");

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// Translates the arguments and policies of one queue into settings, and says what is lost.
 record QueueTranslation(Queue queue) {
 
-    /// With the default of `group.share.max.delivery.count.limit`.
+    /// Nodes of all releases allow so many by default.
     static final long MAX_RETRIES = 9;
 
     /// As `delivery.ttl.ms`: only messages with an expiration of their own expire.

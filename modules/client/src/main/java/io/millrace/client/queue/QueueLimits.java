@@ -15,11 +15,10 @@ import org.apache.kafka.common.protocol.Errors;
 /// Checks the settings of a queue's group before anything is changed, and says which limit of the server to raise.
 final class QueueLimits {
 
-    /// No server allows more deliveries than 25, or fewer than 2.
-    private static final long MAX_RETRIES = 24;
+    private static final long MAX_RETRIES = GroupSettingRanges.MAX_DELIVERIES - 1;
 
     private static final long MIN_LOCK_MS = 1_000;
-    private static final long MAX_LOCK_MS = 3_600_000;
+    private static final long MAX_LOCK_MS = GroupSettingRanges.MAX_LOCK_MS;
 
     /// Every server allows this value, so a refused value is either above or below its range.
     private static final long USUAL_DELIVERIES = 5;
@@ -47,7 +46,7 @@ final class QueueLimits {
         if (lockMs != null) {
             if (lockMs < MIN_LOCK_MS || lockMs > MAX_LOCK_MS)
                 throw outOfRange(
-                        "the lock time is between a second and an hour, not %d ms".formatted(lockMs),
+                        "the lock time is between a second and 12 hours, not %d ms".formatted(lockMs),
                         "a worker that needs longer renews its lock");
             checkRange(
                     kafka,

@@ -30,8 +30,8 @@ class GroupSettingsTest {
             share.session.timeout.ms         | 1000  | must be in the range 45000 to 60000 inclusive.
             share.heartbeat.interval.ms      | 1     | must be in the range 5000 to 15000 inclusive.
             share.assignment.interval.ms     | 99999 | must be in the range 0 to 15000 inclusive.
-            share.record.lock.duration.ms    | 1000  | must be in the range 15000 to 60000 inclusive.
-            share.delivery.count.limit       | 11    | must be in the range 2 to 10 inclusive.
+            share.record.lock.duration.ms    | 1000  | must be in the range 15000 to 43200000 inclusive.
+            share.delivery.count.limit       | 1002  | must be in the range 2 to 1001 inclusive.
             share.partition.max.record.locks | 4001  | must be in the range 100 to 4000 inclusive.
             streams.session.timeout.ms       | 60001 | must be in the range 45000 to 60000 inclusive.
             streams.heartbeat.interval.ms    | 1     | must be in the range 5000 to 15000 inclusive.
@@ -69,6 +69,7 @@ class GroupSettingsTest {
                 Map.of("group.consumer.min.session.timeout.ms", "500", "group.share.max.delivery.count.limit", "12");
         assertEquals(Optional.empty(), validate(server, "consumer.session.timeout.ms", "6000"));
         assertEquals(Optional.empty(), validate(server, "share.delivery.count.limit", "11"));
+        assertTrue(validate(server, "share.delivery.count.limit", "13").isPresent());
     }
 
     @ParameterizedTest
