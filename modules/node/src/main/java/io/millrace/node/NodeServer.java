@@ -389,6 +389,7 @@ final class NodeServer implements AutoCloseable {
         monitoring.serve(http.schemaApi(sessions, schemaStore));
         resources.push(registration::shutDownControlled);
         resources.push(restApi);
+        resources.push(http.queueGauges(listeners, context.metrics()));
         progress.startStage("partitions");
         broker.onPartitionsOpen(context, quorum, () -> {
             progress.complete();

@@ -20,6 +20,7 @@ import io.millrace.http.schemas.SchemaRecordEncoder;
 import io.millrace.http.schemas.SchemaStore;
 import io.millrace.link.bridge.runtime.RabbitBridges;
 import io.millrace.model.Clock;
+import io.millrace.model.metrics.Metrics;
 import io.millrace.net.Loop;
 import io.millrace.node.cluster.ClusterPeers;
 import io.millrace.node.cluster.PeerChannelPool;
@@ -139,6 +140,11 @@ public final class RestApiStartup {
     /// Bridges to RabbitMQ reach the cluster as the REST API does, but with the rights of this node.
     public RabbitBridges bridges(KafkaListeners listeners) {
         return new RabbitBridges(purpose -> nodeSession(purpose, listeners.firstName()));
+    }
+
+    /// Begins to count the queues as the REST API does, but with the rights of this node.
+    public QueueGauges queueGauges(KafkaListeners listeners, Metrics metrics) {
+        return QueueGauges.start(nodeSession("queue gauges", listeners.firstName()), metrics);
     }
 
     private NodeSession nodeSession(String purpose, String listener) {
