@@ -266,7 +266,7 @@ public final class ApiTable {
         register(ApiKeys.RENEW_DELEGATION_TOKEN, 1, 2, tokenHandlers::renew);
         register(ApiKeys.EXPIRE_DELEGATION_TOKEN, 1, 2, tokenHandlers::expire);
         register(ApiKeys.DESCRIBE_DELEGATION_TOKEN, 1, 3, tokenHandlers::describe);
-        register(ApiKeys.DELETE_GROUPS, 0, 3, new DeleteGroupsHandler(groups));
+        register(ApiKeys.DELETE_GROUPS, 0, 3, new DeleteGroupsHandler(context.busyWorkers()));
         register(ApiKeys.ELECT_LEADERS, 0, 2, new ElectLeadersHandler(context.quorum(), barrier));
         register(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 0, 1, alterConfigsHandlers::incrementalAlterConfigs);
         register(
@@ -344,7 +344,11 @@ public final class ApiTable {
                 1,
                 new ShareGroupLevelCheck<>(
                         MovingGroupCheck.ofShares(context.links(), new ShareGroupHeartbeatHandler(groups))));
-        register(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, new ShareGroupLevelCheck<>(new ShareGroupDescribeHandler(groups)));
+        register(
+                ApiKeys.SHARE_GROUP_DESCRIBE,
+                1,
+                1,
+                new ShareGroupLevelCheck<>(new ShareGroupDescribeHandler(groups, context.busyWorkers())));
         register(
                 ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
                 0,
@@ -360,12 +364,13 @@ public final class ApiTable {
                 0,
                 0,
                 new ShareGroupLevelCheck<>(new DeadLetterTopicHandler(
-                        new AlterShareGroupOffsetsHandler(groups, shareStore), context.deadLetterTopics())));
+                        new AlterShareGroupOffsetsHandler(context.busyWorkers(), shareStore),
+                        context.deadLetterTopics())));
         register(
                 ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
                 0,
                 0,
-                new ShareGroupLevelCheck<>(new DeleteShareGroupOffsetsHandler(groups)));
+                new ShareGroupLevelCheck<>(new DeleteShareGroupOffsetsHandler(context.busyWorkers())));
         register(
                 ApiKeys.SHARE_FETCH,
                 1,

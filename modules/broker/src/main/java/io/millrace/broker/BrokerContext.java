@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.broker.fetch.FetchHandler;
+import io.millrace.broker.group.BusyWorkers;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.broker.txn.TransactionCoordinator;
 import io.millrace.link.LinkRuntime;
@@ -106,6 +107,10 @@ public record BrokerContext(
         return new DeadLetterTopics(quorum, metadataBarrier(), configs, newIds);
     }
 
+    BusyWorkers busyWorkers() {
+        return new BusyWorkers(groups, shares.stateStore(), shardContext.clock());
+    }
+
     boolean mayDeleteTopics() {
         return limits.mayDeleteTopics();
     }
@@ -133,7 +138,8 @@ public record BrokerContext(
         var requests = new ShareRequests(
                 new ShareDeliveries(
                         shards, context, new DeliveryMetrics(shardContext.metrics()), LookaheadMemory.forHeap()),
-                SessionLimits.forHeap(ClientState.SHARE_SESSIONS, limits.shareSessions()));
+                SessionLimits.forHeap(ClientState.SHARE_SESSIONS, limits.shareSessions()),
+                shares::relayClients);
         ClientState.SHARE_SESSIONS.exportUsage(shardContext.metrics(), requests::sessionsPercent);
         return requests;
     }

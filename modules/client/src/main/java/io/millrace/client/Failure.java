@@ -124,8 +124,8 @@ public sealed interface Failure {
     record LockLost() implements Failure {
         @Override
         public String detail() {
-            return "the message is not locked for this receipt any more: the lock has run out, the message was"
-                    + " released or finished, or its partition has another leader";
+            return "the message is not locked for this receipt any more: the lock has run out, or the message was"
+                    + " released or finished, perhaps as a dead letter";
         }
     }
 

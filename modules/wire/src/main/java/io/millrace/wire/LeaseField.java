@@ -1,5 +1,7 @@
 package io.millrace.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -9,13 +11,17 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 /// a lease: its records stay locked when the connection ends, and any connection can acknowledge them. The session
 /// epoch is ignored, and each ShareFetch names all its partitions.
 ///
-/// Accepting, releasing or rejecting a finished record succeeds, so that a request can be repeated.
+/// Accepting, releasing or rejecting a finished record succeeds, so that a request can be repeated. But a record
+/// that may have become a dead letter cannot be accepted.
 public final class LeaseField {
     /// The longest lock and the longest delay: 12 hours.
     public static final int MAX_MS = 12 * 3_600_000;
 
-    /// Stands for the lock duration or the backoff of the group.
+    /// Stands for the lock duration or the backoff of the group. In a renewal, for the length that the lock has.
     public static final int OF_GROUP = -1;
+
+    /// The rest of a longer error is cut off.
+    public static final int MAX_ERROR_CHARS = 1_000;
 
     /// Far above the tags that Kafka assigns.
     private static final int TAG = 20_000;
@@ -29,7 +35,18 @@ public final class LeaseField {
     /// @param delayMs after which released records are delivered again, or [#OF_GROUP]
     /// @param isProbe the fetch takes no records: it waits until a partition may have some, and the response
     ///                has that partition without records
-    public record Lease(int lockMs, int delayMs, boolean isProbe) {
+    /// @param error   why records are released or rejected, for their dead letters; older nodes ignore it
+    public record Lease(int lockMs, int delayMs, boolean isProbe, String error) {
+
+        public Lease {
+            if (error.codePointCount(0, error.length()) > MAX_ERROR_CHARS)
+                error = error.substring(0, error.offsetByCodePoints(0, MAX_ERROR_CHARS));
+        }
+
+        /// Without an error.
+        public Lease(int lockMs, int delayMs, boolean isProbe) {
+            this(lockMs, delayMs, isProbe, "");
+        }
         /// Whether the times are in range.
         public boolean isValid() {
             return (lockMs == OF_GROUP || (0 < lockMs && lockMs <= MAX_MS)) && OF_GROUP <= delayMs && delayMs <= MAX_MS;
@@ -39,8 +56,11 @@ public final class LeaseField {
     private LeaseField() {}
 
     public static void write(Lease lease, ApiMessage request) {
-        var content = ByteBuffer.allocate(SIZE_BYTES).putInt(lease.lockMs()).putInt(lease.delayMs());
-        content.put((byte) (lease.isProbe() ? 1 : 0));
+        var error = lease.error().getBytes(UTF_8);
+        var content = ByteBuffer.allocate(SIZE_BYTES + error.length)
+                .putInt(lease.lockMs())
+                .putInt(lease.delayMs());
+        content.put((byte) (lease.isProbe() ? 1 : 0)).put(error);
         request.unknownTaggedFields().add(new RawTaggedField(TAG, content.array()));
     }
 
@@ -49,7 +69,11 @@ public final class LeaseField {
         for (var field : request.unknownTaggedFields()) {
             if (field.tag() != TAG || field.size() < SIZE_BYTES) continue;
             var content = ByteBuffer.wrap(field.data());
-            return Optional.of(new Lease(content.getInt(), content.getInt(), content.get() != 0));
+            return Optional.of(new Lease(
+                    content.getInt(),
+                    content.getInt(),
+                    content.get() != 0,
+                    UTF_8.decode(content).toString()));
         }
         return Optional.empty();
     }

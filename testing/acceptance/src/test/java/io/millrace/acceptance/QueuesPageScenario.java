@@ -1,5 +1,7 @@
 package io.millrace.acceptance;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -86,6 +89,25 @@ class QueuesPageScenario {
                         .anyMatch(line -> line.contains(group) && line.contains("the 3 records before offset 3"));
             });
         }
+    }
+
+    /// The jobs take much longer together than a lock lasts.
+    @Test
+    @Tag("nightly")
+    void theJavaWorkerRunsEachOfManySlowJobsOnce() throws IOException {
+        var source = atBroker(blocks(Files.readString(PAGE), "java").getFirst())
+                .replace("process(String job) {", "process(String job) { LockSupport.parkNanos(1_000_000_000);");
+        var file = Files.writeString(DIRECTORY.resolve("Slow" + WORKER), source);
+        var jobs = IntStream.range(0, 40).mapToObj(i -> "job" + i).toList();
+        runOnce(new Command(
+                "bin/millrace queue create slow --lock 15s && bin/millrace produce slow " + String.join(" ", jobs),
+                List.of()));
+        try (var worker = start("exec java -cp 'lib/*' %s slow".formatted(file))) {
+            for (var job : jobs) worker.awaitLines(job, lines -> lines.contains(job + ", delivery 1"));
+            new HttpWorker(HttpApi.of(broker), "slow", "slow").awaitNoLag();
+            assertEquals(jobs.size(), worker.lines().size(), worker::transcript);
+        }
+        runOnce(new Command("bin/millrace topic delete dlq.slow --yes", List.of()));
     }
 
     private static List<String> blocks(String page, String language) {

@@ -38,12 +38,12 @@ public final class AlterShareGroupOffsetsHandler
 
     private static final int MAX_RESETS_AT_A_TIME = 64;
 
-    private final GroupCommandRouter groups;
+    private final BusyWorkers workers;
     private final ShareStateStore states;
 
     /// @param states the state of share groups
-    public AlterShareGroupOffsetsHandler(GroupCommandRouter groups, ShareStateStore states) {
-        this.groups = groups;
+    public AlterShareGroupOffsetsHandler(BusyWorkers workers, ShareStateStore states) {
+        this.workers = workers;
         this.states = states;
     }
 
@@ -55,7 +55,7 @@ public final class AlterShareGroupOffsetsHandler
         var group = request.groupId();
         if (group.isEmpty()) return Promise.completed(refused(context, new Refused(Errors.INVALID_GROUP_ID)));
         var existing = existingPartitions(context, request);
-        return groups.submit(context.shard(), group, token -> new AddShareState(token, group, existing))
+        return workers.submitIfNone(context.shard(), group, token -> new AddShareState(token, group, existing))
                 .flatMap(result -> switch (result) {
                     case Done _ -> reset(context, request);
                     case Refused refused -> Promise.completed(refused(context, refused));

@@ -15,17 +15,17 @@ import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupRe
 /// DeleteGroups, versions 0 to 3. A group that the request lists twice is deleted once.
 public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
 
-    private final GroupCommandRouter groups;
+    private final BusyWorkers workers;
 
-    public DeleteGroupsHandler(GroupCommandRouter groups) {
-        this.groups = groups;
+    public DeleteGroupsHandler(BusyWorkers workers) {
+        this.workers = workers;
     }
 
     @Override
     public Promise<DeleteGroupsResponseData> handle(RequestContext context, DeleteGroupsRequestData request) {
         var deleted = request.groupsNames().stream()
                 .distinct()
-                .map(group -> groups.submit(context.shard(), group, token -> new Delete(token, group))
+                .map(group -> workers.submitIfNone(context.shard(), group, token -> new Delete(token, group))
                         .map(result -> result(context, group, result)))
                 .toList();
         return Promise.allOf(deleted).map(results -> {

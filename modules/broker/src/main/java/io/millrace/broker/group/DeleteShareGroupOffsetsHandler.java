@@ -22,10 +22,10 @@ public final class DeleteShareGroupOffsetsHandler
     /// The same text as in Kafka.
     private static final String NO_STATE = "There is no offset information to delete.";
 
-    private final GroupCommandRouter groups;
+    private final BusyWorkers workers;
 
-    public DeleteShareGroupOffsetsHandler(GroupCommandRouter groups) {
-        this.groups = groups;
+    public DeleteShareGroupOffsetsHandler(BusyWorkers workers) {
+        this.workers = workers;
     }
 
     @Override
@@ -36,7 +36,7 @@ public final class DeleteShareGroupOffsetsHandler
         var topicIds = new TreeSet<Uuid>();
         for (var topic : request.topics())
             context.image().readableTopic(topic.topicName()).ifPresent(existing -> topicIds.add(existing.id()));
-        return groups.submit(context.shard(), group, token -> new DeleteShareOffsets(token, group, topicIds))
+        return workers.submitIfNone(context.shard(), group, token -> new DeleteShareOffsets(token, group, topicIds))
                 .map(result -> switch (result) {
                     case ShareOffsetsDeleted(var codes) -> response(context, request, codes);
                     case Refused refused -> refused(context, refused);

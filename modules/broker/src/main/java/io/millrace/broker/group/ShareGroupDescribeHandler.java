@@ -16,15 +16,21 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Assignment
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Member;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.TopicPartitions;
+import org.apache.kafka.common.protocol.Errors;
 
 /// ShareGroupDescribe, version 1: describes share groups and their members (KIP-932).
 public final class ShareGroupDescribeHandler
         implements ApiHandler<ShareGroupDescribeRequestData, ShareGroupDescribeResponseData> {
 
-    private final GroupCommandRouter groups;
+    /// The id of the member that stands for all [BusyWorkers] of a group without members.
+    private static final String BUSY_WORKERS = "busy-workers";
 
-    public ShareGroupDescribeHandler(GroupCommandRouter groups) {
+    private final GroupCommandRouter groups;
+    private final BusyWorkers workers;
+
+    public ShareGroupDescribeHandler(GroupCommandRouter groups, BusyWorkers workers) {
         this.groups = groups;
+        this.workers = workers;
     }
 
     @Override
@@ -35,7 +41,28 @@ public final class ShareGroupDescribeHandler
                         request.groupIds(),
                         DescribeShareGroup::new,
                         (group, result) -> response(context, group, request.includeAuthorizedOperations(), result))
+                .flatMap(all -> Promise.allOf(all.stream()
+                        .map(group -> withBusyWorkers(context, group))
+                        .toList()))
                 .map(all -> new ShareGroupDescribeResponseData().setGroups(all));
+    }
+
+    private Promise<DescribedGroup> withBusyWorkers(RequestContext context, DescribedGroup group) {
+        if (group.errorCode() != Errors.NONE.code() || !group.members().isEmpty()) return Promise.completed(group);
+        return workers.partitionsOf(context.shard(), group.groupId()).map(partitions -> {
+            if (partitions.isEmpty()) return group;
+            var assignment = assignment(context, partitions);
+            group.members()
+                    .add(new Member()
+                            .setMemberId(BUSY_WORKERS)
+                            .setClientId(BUSY_WORKERS)
+                            .setMemberEpoch(group.groupEpoch())
+                            .setSubscribedTopicNames(assignment.topicPartitions().stream()
+                                    .map(TopicPartitions::topicName)
+                                    .toList())
+                            .setAssignment(assignment));
+            return group.setGroupState("Stable");
+        });
     }
 
     private static DescribedGroup response(

@@ -41,7 +41,7 @@ class GroupAdminHandlersTest {
     private final InMemoryGroupCoordinator shard = new InMemoryGroupCoordinator();
     private final DescribeGroupsHandler describe = new DescribeGroupsHandler(shard);
     private final ListGroupsHandler list = new ListGroupsHandler(shard);
-    private final DeleteGroupsHandler delete = new DeleteGroupsHandler(shard);
+    private final DeleteGroupsHandler delete = new DeleteGroupsHandler(new InMemoryStartOffsets().workers(shard));
 
     private void member() {
         var request = new JoinGroupRequestData()

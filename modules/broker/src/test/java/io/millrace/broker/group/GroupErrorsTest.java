@@ -91,7 +91,7 @@ class GroupErrorsTest {
         send(
                 ApiKeys.DELETE_GROUPS,
                 2,
-                new DeleteGroupsHandler(groups),
+                new DeleteGroupsHandler(new InMemoryStartOffsets().workers(groups)),
                 new DeleteGroupsRequestData().setGroupsNames(List.of("g")));
         assertCounted(1, ApiKeys.DELETE_GROUPS, Errors.GROUP_ID_NOT_FOUND);
         send(ApiKeys.OFFSET_DELETE, 0, new OffsetDeleteHandler(groups), new OffsetDeleteRequestData().setGroupId("g"));

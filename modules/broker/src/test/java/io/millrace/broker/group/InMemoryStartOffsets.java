@@ -1,5 +1,7 @@
 package io.millrace.broker.group;
 
+import io.millrace.broker.ManualClock;
+import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore;
@@ -16,6 +18,11 @@ final class InMemoryStartOffsets implements ShareStateStore {
     private final Map<SharePartition, Long> skippedEnds = new HashMap<>();
     /// The error for every request; `NONE` to handle them.
     Errors refusal = Errors.NONE;
+
+    /// These states have no locks.
+    BusyWorkers workers(GroupCommandRouter groups) {
+        return new BusyWorkers(groups, this, new ManualClock());
+    }
 
     @Override
     public Promise<ReadResult> read(Shard caller, SharePartition partition, int leaderEpoch) {
@@ -46,7 +53,8 @@ final class InMemoryStartOffsets implements ShareStateStore {
                                     6,
                                     3,
                                     skippedEnds.getOrDefault(partition, 0L),
-                                    0)
+                                    0,
+                                    RecordLock.NONE)
                             : new SummaryResult.Refused(refusal));
         return Promise.completed(results);
     }

@@ -77,7 +77,7 @@ class ShareGroupHandlersTest {
         var topic = joined.assignment().topicPartitions().getFirst();
         assertEquals(new Uuid(1, 2), topic.topicId());
         assertEquals(List.of(0, 1), topic.partitions());
-        var described = new ShareGroupDescribeHandler(shard)
+        var described = new ShareGroupDescribeHandler(shard, new InMemoryStartOffsets().workers(shard))
                 .handle(context, new ShareGroupDescribeRequestData().setGroupIds(List.of("g")))
                 .value();
         var member = described.groups().getFirst().members().getFirst();
@@ -121,7 +121,8 @@ class ShareGroupHandlersTest {
         var request = new ShareGroupDescribeRequestData()
                 .setGroupIds(List.of("g", "nobody", ""))
                 .setIncludeAuthorizedOperations(true);
-        var groups = send(new ShareGroupDescribeHandler(shard), 1, request).groups();
+        var groups = send(new ShareGroupDescribeHandler(shard, new InMemoryStartOffsets().workers(shard)), 1, request)
+                .groups();
         var group = groups.getFirst();
         assertEquals("Stable", group.groupState());
         assertEquals("simple", group.assignorName());

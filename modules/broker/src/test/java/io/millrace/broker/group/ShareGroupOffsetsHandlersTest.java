@@ -97,7 +97,7 @@ class ShareGroupOffsetsHandlersTest {
                         .setPartitionIndex(partition)
                         .setStartOffset(offset))));
         var request = new AlterShareGroupOffsetsRequestData().setGroupId("g").setTopics(topics);
-        var response = send(new AlterShareGroupOffsetsHandler(shard, states), 0, request);
+        var response = send(new AlterShareGroupOffsetsHandler(states.workers(shard), states), 0, request);
         if (response.errorCode() != Errors.NONE.code()) return response.errorCode();
         return response.responses().iterator().next().partitions().getFirst().errorCode();
     }
@@ -106,7 +106,7 @@ class ShareGroupOffsetsHandlersTest {
         var request = new DeleteShareGroupOffsetsRequestData()
                 .setGroupId("g")
                 .setTopics(List.of(new DeleteShareGroupOffsetsRequestTopic().setTopicName(topic)));
-        var response = send(new DeleteShareGroupOffsetsHandler(shard), 0, request);
+        var response = send(new DeleteShareGroupOffsetsHandler(states.workers(shard)), 0, request);
         return response.errorCode() == Errors.NONE.code()
                 ? response.responses().getFirst().errorCode()
                 : response.errorCode();
@@ -189,6 +189,13 @@ class ShareGroupOffsetsHandlersTest {
         send(new ShareGroupHeartbeatHandler(shard), 1, heartbeat);
         assertEquals(Errors.NON_EMPTY_GROUP.code(), alter(0, 1));
         assertEquals(Errors.NON_EMPTY_GROUP.code(), delete("orders"));
+    }
+
+    @Test
+    void offsetsStayWhileItIsUnknownWhetherWorkersHoldRecords() {
+        alter(1, 40);
+        states.refusal = Errors.COORDINATOR_NOT_AVAILABLE;
+        assertEquals(Errors.COORDINATOR_NOT_AVAILABLE.code(), delete("orders"));
     }
 
     @Test

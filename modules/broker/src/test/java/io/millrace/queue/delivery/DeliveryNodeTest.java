@@ -22,6 +22,8 @@ import io.millrace.replica.AppendResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.rpc.BrokerClient;
 import io.millrace.wire.DeliveryCountsField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -143,7 +145,8 @@ abstract class DeliveryNodeTest {
                 fixture.clock);
         requests = new ShareRequests(
                 new ShareDeliveries(fixture.shards, context, new DeliveryMetrics(metrics), memory),
-                new SessionLimits(4, 100));
+                new SessionLimits(4, 100),
+                _ -> new BrokerClients(_ -> BrokerClient.NO_PEERS));
         a = new ShareMember(fixture, requests, "a", 0);
         b = new ShareMember(fixture, requests, "b", 1);
     }

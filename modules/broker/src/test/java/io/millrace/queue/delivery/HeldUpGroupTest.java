@@ -330,7 +330,7 @@ class HeldUpGroupTest extends DeliveryNodeTest {
 
         assertEquals(
                 List.of(new StateBatch(new OffsetRange(1, 2), DeliveryState.ACKNOWLEDGED, 1)),
-                states.stateOf(FIRST).batches());
+                states.stateOf(FIRST).withoutLocks().batches());
         assertEquals(Progress.NONE, states.stateOf(FIRST).progress());
     }
 }

@@ -118,7 +118,8 @@ final class InMemoryShareStates implements ShareStateStore {
                             state.leaderEpoch(),
                             state.completeCount(),
                             state.progress().skippedEnd(),
-                            state.epoch()));
+                            state.epoch(),
+                            state.lastLock()));
         }
         return Promise.completed(summaries);
     }

@@ -42,6 +42,66 @@ class LeaseTest extends DeliveryNodeTest {
                 "repeated");
     }
 
+    private Errors acknowledge(String id, Lease lease, long offset, AcknowledgeType type) {
+        return Errors.forCode(ShareMember.code(holder(id, lease).acknowledge(offset, offset, type)));
+    }
+
+    @Test
+    void theNextLeaderHonoursALockAndRenewsItByItsLength() {
+        append(1);
+        holder("one", new Lease(100_000, LeaseField.OF_GROUP, false)).fetch(0);
+        start();
+
+        assertEquals(Errors.NONE, acknowledge("one", DEFAULTS, 0, AcknowledgeType.RENEW));
+        passSeconds(99);
+        assertEquals(1, counts().inFlight());
+        passSeconds(2);
+        assertEquals(List.of("0: 0-0 x2"), b.fetch(0));
+    }
+
+    @Test
+    void aMemberKeepsItsRecordsUntilItFetchesFromTheNextLeader() {
+        append(1);
+        a.fetch(0);
+        passSeconds(1);
+        start();
+
+        assertEquals(List.of(), ShareMember.acquired(b.send(b.request(0).setMaxWaitMs(0))));
+        assertEquals(List.of("0: 0-0 x2"), a.fetch(0));
+    }
+
+    @Test
+    void aDeadLetterCannotBeAccepted() {
+        set("share.delivery.count.limit", "2");
+        append(1);
+        a.fetch(0);
+        a.acknowledge(0, 0, AcknowledgeType.RELEASE);
+        holder("one", DEFAULTS).fetch(0);
+        passSeconds(31);
+        assertEquals(1, deadLetters.size());
+
+        assertEquals(Errors.INVALID_RECORD_STATE, acknowledge("one", DEFAULTS, 0, AcknowledgeType.ACCEPT));
+        assertEquals(Errors.INVALID_RECORD_STATE.code(), ShareMember.code(a.acknowledge(0, 0, AcknowledgeType.ACCEPT)));
+        start();
+        assertEquals(Errors.INVALID_RECORD_STATE, acknowledge("one", DEFAULTS, 0, AcknowledgeType.ACCEPT));
+    }
+
+    @Test
+    void aDeadLetterWithTheWorkersErrorIsWrittenAfterItsState() {
+        append(1);
+        var worker = holder("one", new Lease(LeaseField.OF_GROUP, LeaseField.OF_GROUP, false, "é".repeat(5_000)));
+        worker.fetch(0);
+        states.isHolding = true;
+        worker.acknowledge(0, 0, AcknowledgeType.REJECT);
+        assertEquals(List.of(), deadLetters);
+
+        states.complete();
+        fixture.runAll();
+        assertEquals(
+                "rejected by a consumer: " + "é".repeat(1_000),
+                deadLetters.getFirst().reason());
+    }
+
     @Test
     void aLeaseChoosesItsLockAndItsPause() {
         append(2);

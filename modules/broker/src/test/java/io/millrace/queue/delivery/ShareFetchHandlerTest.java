@@ -121,8 +121,13 @@ class ShareFetchHandlerTest extends DeliveryNodeTest {
         assertFalse(second.isDone());
         states.complete();
         assertEquals(Errors.NONE.code(), code(second));
-        assertEquals(3, states.stateOf(FIRST).startOffset());
         assertEquals(writes + 2, states.changes.size());
+        assertEquals(
+                DeliveryState.ARCHIVING,
+                states.stateOf(FIRST).batches().getFirst().state());
+        fixture.runAll();
+        states.complete();
+        assertEquals(3, states.stateOf(FIRST).startOffset());
     }
 
     @Test
@@ -150,7 +155,8 @@ class ShareFetchHandlerTest extends DeliveryNodeTest {
         assertEquals(Errors.NONE.code(), code(a.acknowledge(1, 2, ACCEPT)));
         assertEquals(Errors.NONE.code(), code(a.acknowledge(4, 4, RELEASE)));
         start();
-        assertEquals(List.of("0: 0-0 x1", "0: 3-3 x1", "0: 4-4 x2", "0: 5-5 x1"), a.fetch(0));
+        assertEquals(List.of("0: 4-4 x2"), b.fetch(0));
+        assertEquals(List.of("0: 0-0 x2", "0: 3-3 x2", "0: 5-5 x2"), a.fetch(0));
     }
 
     /// Otherwise the next leader could begin later, and nobody would get the records in between.

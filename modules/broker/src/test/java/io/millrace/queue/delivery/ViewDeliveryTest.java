@@ -29,6 +29,8 @@ import io.millrace.replica.AppendResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.coordinator.BrokerClients;
+import io.millrace.rpc.BrokerClient;
 import io.millrace.wire.ZeroCopyRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -111,7 +113,8 @@ class ViewDeliveryTest {
         var requests = new ShareRequests(
                 new ShareDeliveries(
                         fixture.shards, context, new DeliveryMetrics(metrics), new LookaheadMemory(1 << 20)),
-                new SessionLimits(4, 100));
+                new SessionLimits(4, 100),
+                _ -> new BrokerClients(_ -> BrokerClient.NO_PEERS));
         a = new ShareMember(fixture, requests, "a", 0, EU);
         b = new ShareMember(fixture, requests, "b", 1, EU);
     }

@@ -14,6 +14,7 @@ import io.millrace.coordinator.group.state.GroupCoordinatorConfig;
 import io.millrace.coordinator.group.state.GroupResponse.Committed;
 import io.millrace.coordinator.group.state.GroupResponse.Done;
 import io.millrace.coordinator.group.state.ShareGroupCommand.AddShareState;
+import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
@@ -107,7 +108,9 @@ class ConsumerRetentionTest {
                 Shard caller, Collection<SharePartition> partitions) {
             var results = new HashMap<SharePartition, SummaryResult>();
             for (var partition : partitions)
-                results.put(partition, new SummaryResult.Found(shareStart, 0, 0, hasSkipped ? shareStart : 0, 0));
+                results.put(
+                        partition,
+                        new SummaryResult.Found(shareStart, 0, 0, hasSkipped ? shareStart : 0, 0, RecordLock.NONE));
             return Promise.completed(results);
         }
 

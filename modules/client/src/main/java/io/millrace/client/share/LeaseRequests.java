@@ -100,7 +100,7 @@ record LeaseRequests(KafkaSession kafka, String group) {
         request.topics().add(topic);
         int lockMs = what instanceof Acknowledgement.Renew renew ? renew.lockMs() : LeaseField.OF_GROUP;
         int delayMs = what instanceof Acknowledgement.Release release ? release.delayMs() : LeaseField.OF_GROUP;
-        LeaseField.write(new LeaseField.Lease(lockMs, delayMs, false), request);
+        LeaseField.write(new LeaseField.Lease(lockMs, delayMs, false, what.error()), request);
         var response = kafka.send(node, Call.of(request), TIMEOUT);
         if (response.errorCode() != Errors.NONE.code()) return Errors.forCode(response.errorCode());
         return Errors.forCode(

@@ -98,7 +98,7 @@ public final class LeasedMessages implements AutoCloseable {
         resize(0);
         lost.removeAll(gaps);
         acknowledge(gaps, new Acknowledgement.Gap());
-        acknowledge(lost, new Acknowledgement.Release(0));
+        acknowledge(lost, new Acknowledgement.Release(0, ""));
     }
 
     /// If this fails, the locks run out, and the records are delivered again.

@@ -99,7 +99,7 @@ public final class Acquisition implements BatchSelection {
             return 0;
         }
         long end = run.first() + taken;
-        records.acquire(run.first(), end, member, nowMs + limits.lockDurationMs());
+        records.acquire(run.first(), end, member, nowMs, limits.lockDurationMs());
         acquired.add(run.first(), end, run.status().deliveryCount() + 1);
         if (isSuspect(run) || (options.isRecordLimit() && count() >= options.maxRecords())) isFull = true;
         return taken;
@@ -137,7 +137,7 @@ public final class Acquisition implements BatchSelection {
     private long suspectCount(RecordRun run) {
         int failures = run.status().deliveryCount();
         if (failures >= limits.maxDeliveries() - 1) return 1;
-        return Math.max(1, run.count() >> (failures - firstSuspectCount() + 1));
+        return Math.max(1, run.count() >> Math.min(Long.SIZE - 1, failures - firstSuspectCount() + 1));
     }
 
     @Override

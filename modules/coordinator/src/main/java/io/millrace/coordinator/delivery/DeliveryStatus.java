@@ -2,6 +2,7 @@ package io.millrace.coordinator.delivery;
 
 import io.millrace.coordinator.sharestate.DeliveryState;
 import io.millrace.coordinator.sharestate.Pause;
+import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
 
@@ -18,13 +19,17 @@ sealed interface DeliveryStatus {
     }
 
     /// A member has the record.
-    record Acquired(int deliveryCount, String member, long untilMs) implements DeliveryStatus {}
+    ///
+    /// @param lengthMs for how long the lock was granted or renewed last
+    record Acquired(int deliveryCount, String member, long untilMs, long lengthMs) implements DeliveryStatus {}
 
     /// Waits for its retry.
     record Paused(int deliveryCount, long untilMs) implements DeliveryStatus {}
 
     /// Not delivered any more, and not in the dead-letter topic yet.
-    record Dead(int deliveryCount, DeadReason reason) implements DeliveryStatus {}
+    ///
+    /// @param error what the last worker has said; empty if nothing
+    record Dead(int deliveryCount, DeadReason reason, String error) implements DeliveryStatus {}
 
     default boolean isHeldBy(String member) {
         return this instanceof Acquired acquired && acquired.member().equals(member);
@@ -37,23 +42,32 @@ sealed interface DeliveryStatus {
 
     /// The status of stored records that are not in a final state.
     static DeliveryStatus of(StateBatch stored, Moment now) {
-        if (stored.state() == DeliveryState.ARCHIVING) return new Dead(stored.deliveryCount(), DeadReason.UNKNOWN);
+        if (stored.state() == DeliveryState.ARCHIVING) return new Dead(stored.deliveryCount(), DeadReason.UNKNOWN, "");
+        var lock = stored.lock();
+        if (!lock.equals(RecordLock.NONE))
+            return new Acquired(
+                    stored.deliveryCount() + 1,
+                    lock.holder(),
+                    now.ms() + lock.remainingMs(now.wallMs()),
+                    lock.lengthMs());
         long pauseMs = stored.pause().remainingMs(now.wallMs());
         return pauseMs > 0 ? new Paused(stored.deliveryCount(), now.ms() + pauseMs) : new Ready(stored.deliveryCount());
     }
 
-    /// The form in which it is stored. Who has a record is not: after a failure it is available again, as often
-    /// delivered as before.
+    /// The form in which it is stored.
     default StateBatch toStored(OffsetRange offsets, Moment now) {
         return switch (this) {
             case Ready(int count) -> new StateBatch(offsets, DeliveryState.AVAILABLE, count);
-            case Acquired(int count, var _, var _) -> new StateBatch(offsets, DeliveryState.AVAILABLE, count - 1);
+            case Acquired(int count, var member, long untilMs, long lengthMs) -> {
+                var lock = new RecordLock(member, lengthMs, now.wallMs() + untilMs - now.ms());
+                yield new StateBatch(offsets, DeliveryState.AVAILABLE, count - 1, Pause.NONE, lock);
+            }
             case Paused(int count, long untilMs) -> {
                 long pauseMs = Math.max(0, untilMs - now.ms());
                 yield new StateBatch(
                         offsets, DeliveryState.AVAILABLE, count, new Pause(now.wallMs() + pauseMs, pauseMs));
             }
-            case Dead(int count, var _) -> new StateBatch(offsets, DeliveryState.ARCHIVING, count);
+            case Dead(int count, var _, var _) -> new StateBatch(offsets, DeliveryState.ARCHIVING, count);
         };
     }
 }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// 1. At most one member has a record, until it acknowledges the record or its lock expires.
 /// 2. Every record before the start offset is finished, or is deleted.
 /// 3. No record from the end offset on was ever delivered.
-/// 4. What [#takeChanges] has returned, together with everything before, is the state. Only who has which record
-///    is not stored.
+/// 4. What [#takeChanges] has returned, together with everything before, is the state.
+/// 5. A lease is never told that it has accepted a record which is a dead letter.
 ///
 /// Times are in milliseconds on a clock that does not go back.
 public final class InFlightRecords {
@@ -41,8 +41,15 @@ public final class InFlightRecords {
     /// With more runs, pauses are rounded up so that they end together.
     private static final int MAX_RUNS_WITH_EXACT_PAUSES = 1_000;
 
+    /// While so many records wait for the dead-letter topic, the errors of further records are not kept.
+    private static final int MAX_DEAD_WITH_ERRORS = 10_000;
+
     private final RecordRuns runs;
     private final UnstoredChanges changes;
+    private final DeadLetterHistory deadLetters;
+
+    private final InheritedLocks inherited = new InheritedLocks();
+
     private RecordObserver observer = RecordObserver.NONE;
     private long end;
     private boolean isStoredAsBatches;
@@ -70,6 +77,7 @@ public final class InFlightRecords {
                         finished.with(batch.offsets().first(), batch.offsets().end());
         runs = new RecordRuns(stored.startOffset(), finished);
         changes = new UnstoredChanges(runs);
+        deadLetters = new DeadLetterHistory(runs.start(), runs.finished());
         end = stored.endOffset();
         if (runs.start() > stored.startOffset()) changes.onStartChanged();
         for (var batch : stored.batches()) {
@@ -77,6 +85,11 @@ public final class InFlightRecords {
             var status = DeliveryStatus.of(batch, now);
             if (batch.state().isFinal() || first >= batch.offsets().end() || status.equals(Ready.NEW)) continue;
             runs.set(first, batch.offsets().end(), status, false);
+            if (status instanceof Dead) deadLetters.add(first, batch.offsets().end());
+            if (status instanceof Acquired acquired) {
+                inherited.add(acquired.member(), batch.offsets());
+                noteLock(acquired);
+            }
         }
     }
 
@@ -159,6 +172,10 @@ public final class InFlightRecords {
         return hasNew ? Math.min(firstNew, retry.first()) : retry.first();
     }
 
+    InheritedLocks inherited() {
+        return inherited;
+    }
+
     /// Whether any record can be delivered again now.
     boolean hasRetries() {
         return runs.readyCount() > 0;
@@ -185,13 +202,14 @@ public final class InFlightRecords {
     }
 
     /// Gives available records to a member.
-    void acquire(long first, long to, String member, long untilMs) {
+    void acquire(long first, long to, String member, long nowMs, long lockMs) {
         extendTo(to);
-        forEach(first, to, status -> status instanceof Ready, run -> {
-            var status = new Acquired(run.status().deliveryCount() + 1, member, untilMs);
-            runs.set(run.first(), run.end(), status, false);
-            noteLock(status);
-        });
+        forEach(
+                first,
+                to,
+                status -> status instanceof Ready,
+                run -> change(
+                        run, new Acquired(run.status().deliveryCount() + 1, member, nowMs + lockMs, lockMs), false));
         observer.onUnavailable(first, to);
     }
 
@@ -209,14 +227,15 @@ public final class InFlightRecords {
 
     /// Applies what a member did with records. If it does not have one of them, nothing is applied.
     ///
-    /// @return `NONE`, or Kafka's error. Records before the start offset cause none, because they are finished.
+    /// @return `NONE`, or Kafka's error. Records before the start offset cause none, unless a dead letter
+    ///         is accepted.
     public Errors acknowledge(
             String member, List<Acknowledgement> acknowledgements, DeliveryLimits limits, long nowMs) {
         return acknowledge(member, acknowledgements, limits, nowMs, false);
     }
 
     /// The same for the holder of a lease, who repeats a request that got no response. So finished records cause
-    /// an error only if they are renewed.
+    /// an error only if they are renewed, or are accepted and may be dead letters.
     public Errors acknowledgeLease(
             String lease, List<Acknowledgement> acknowledgements, DeliveryLimits limits, long nowMs) {
         return acknowledge(lease, acknowledgements, limits, nowMs, true);
@@ -227,20 +246,22 @@ public final class InFlightRecords {
         long previousEnd = 0;
         for (var acknowledgement : all) {
             var offsets = acknowledgement.offsets();
+            if (acknowledgement.type() == AcknowledgeType.ACCEPT && isTooLateToAccept(offsets, isLease))
+                return Errors.INVALID_RECORD_STATE;
             if (offsets.end() <= runs.start() && !isLease) continue;
-            // the next leader knows nothing of the records that were leased last
+            // the next leader may know nothing of the records that were leased last
             if (offsets.end() > endOffset()) return isLease ? Errors.INVALID_RECORD_STATE : Errors.INVALID_REQUEST;
             if (offsets.first() < previousEnd || !mayAcknowledge(member, acknowledgement, limits, isLease))
                 return Errors.INVALID_RECORD_STATE;
             previousEnd = offsets.end();
         }
         for (var each : all)
-            forEach(
-                    each.offsets().first(),
-                    each.offsets().end(),
-                    _ -> true,
-                    run -> apply(each.type(), run, member, limits, nowMs));
+            forEach(each.offsets().first(), each.offsets().end(), _ -> true, run -> apply(each, run, limits, nowMs));
         return Errors.NONE;
+    }
+
+    private boolean isTooLateToAccept(OffsetRange offsets, boolean isLease) {
+        return deadLetters.hasAny(offsets) || (isLease && !deadLetters.knowsAll(offsets, runs));
     }
 
     private boolean mayAcknowledge(
@@ -249,7 +270,7 @@ public final class InFlightRecords {
         boolean isRenewal = acknowledgement.type() == AcknowledgeType.RENEW;
         if (isRenewal && (!limits.mayRenew() || (isLease && offsets.first() < runs.start()))) return false;
         if ((isRenewal || !isLease) && runs.finished().nextPresent(offsets.first()) < offsets.end()) return false;
-        boolean mayBeDead = isLease && !isRenewal;
+        boolean mayBeDead = isLease && !isRenewal && acknowledgement.type() != AcknowledgeType.ACCEPT;
         return runs.find(
                         offsets.first(),
                         offsets.end(),
@@ -257,34 +278,39 @@ public final class InFlightRecords {
                 == null;
     }
 
-    private void apply(AcknowledgeType type, RecordRun run, String member, DeliveryLimits limits, long nowMs) {
-        if (run.status() instanceof Dead) return;
-        switch (type) {
+    private void apply(Acknowledgement what, RecordRun run, DeliveryLimits limits, long nowMs) {
+        if (!(run.status() instanceof Acquired held)) return;
+        switch (what.type()) {
             case ACCEPT, GAP -> finish(run.first(), run.end());
-            case REJECT -> kill(run, DeadReason.REJECTED, limits);
-            case RELEASE -> release(run, limits.backoff(), limits, nowMs);
+            case REJECT -> kill(run, DeadReason.REJECTED, what.error(), limits);
+            case RELEASE -> release(run, limits.backoff(), what.error(), limits, nowMs);
             case RENEW -> {
-                var renewed = new Acquired(run.status().deliveryCount(), member, nowMs + limits.lockDurationMs());
-                runs.set(run.first(), run.end(), renewed, false);
-                noteLock(renewed);
+                long lockMs = what.keepsLockLength() ? held.lengthMs() : limits.lockDurationMs();
+                change(run, new Acquired(held.deliveryCount(), held.member(), nowMs + lockMs, lockMs), true);
             }
         }
     }
 
     /// A delivery without success: after the last delivery the records are dead.
-    private void release(RecordRun run, RetryBackoff backoff, DeliveryLimits limits, long nowMs) {
+    private void release(RecordRun run, RetryBackoff backoff, String error, DeliveryLimits limits, long nowMs) {
         int deliveries = run.status().deliveryCount();
         long pauseMs = backoff.pauseMs(deliveries);
-        if (deliveries >= limits.maxDeliveries()) kill(run, DeadReason.DELIVERED_TOO_OFTEN, limits);
+        if (deliveries >= limits.maxDeliveries()) kill(run, DeadReason.DELIVERED_TOO_OFTEN, error, limits);
         else if (pauseMs == 0) change(run, new Ready(deliveries), true);
         else if (runs.size() < MAX_RUNS_WITH_EXACT_PAUSES) change(run, new Paused(deliveries, nowMs + pauseMs), true);
         else change(run, new Paused(deliveries, RetryBackoff.roundedEndMs(pauseMs, nowMs)), true);
     }
 
-    private void kill(RecordRun run, DeadReason reason, DeliveryLimits limits) {
+    private void kill(RecordRun run, DeadReason reason, String error, DeliveryLimits limits) {
         newDeadCount += run.count();
-        if (limits.hasDeadLetters()) change(run, new Dead(run.status().deliveryCount(), reason), true);
-        else finish(run.first(), run.end());
+        if (!limits.hasDeadLetters()) {
+            finish(run.first(), run.end());
+            return;
+        }
+        deadLetters.add(run.first(), run.end());
+        inherited.onEnded(run.first(), run.end());
+        var kept = runs.deadCount() < MAX_DEAD_WITH_ERRORS ? error : "";
+        change(run, new Dead(run.status().deliveryCount(), reason, kept), true);
     }
 
     /// @param isUrgent whether the change has to be stored soon
@@ -293,12 +319,14 @@ public final class InFlightRecords {
         changes.onChanged(run.first(), run.end(), isUrgent);
         if (status instanceof Dead) observer.onEnded(run.first(), run.end());
         else if (status instanceof Ready) observer.onAvailable(run.first(), run.end());
+        else if (status instanceof Acquired acquired) noteLock(acquired);
     }
 
     private void finish(long first, long to) {
         runs.finish(first, to);
         changes.onFinished(first, to);
         observer.onEnded(first, to);
+        inherited.onEnded(first, to);
     }
 
     private void noteLock(Acquired acquired) {
@@ -320,7 +348,7 @@ public final class InFlightRecords {
 
     /// The time to live of these records is over. Members keep those that they have.
     void expire(long first, long to, DeliveryLimits limits) {
-        forEach(first, to, DeliveryStatus::isWaiting, run -> kill(run, DeadReason.EXPIRED, limits));
+        forEach(first, to, DeliveryStatus::isWaiting, run -> kill(run, DeadReason.EXPIRED, "", limits));
     }
 
     /// The first records that have to be written to the dead-letter topic, in order.
@@ -330,8 +358,8 @@ public final class InFlightRecords {
         var found = new ArrayList<DeadRecords>();
         for (long offset = 0, left = runs.deadCount(); left > 0 && found.size() < max; ) {
             var run = runs.find(offset, endOffset(), status -> status instanceof Dead);
-            if (run == null || !(run.status() instanceof Dead(int deliveries, var reason))) break;
-            found.add(new DeadRecords(run.offsets(), deliveries, reason));
+            if (run == null || !(run.status() instanceof Dead(int deliveries, var reason, var error))) break;
+            found.add(new DeadRecords(run.offsets(), deliveries, reason, error));
             offset = run.end();
             left -= run.count();
         }
@@ -355,7 +383,7 @@ public final class InFlightRecords {
             nextExpiryMs = Long.MAX_VALUE;
             for (var run : List.copyOf(runs.all())) {
                 if (!(run.status() instanceof Acquired acquired)) continue;
-                if (acquired.untilMs() <= nowMs) release(run, limits.backoff(), limits, nowMs);
+                if (acquired.untilMs() <= nowMs) release(run, limits.backoff(), "", limits, nowMs);
                 else noteLock(acquired);
             }
         }
@@ -390,8 +418,19 @@ public final class InFlightRecords {
         for (var run : List.copyOf(runs.all())) {
             if (!run.status().isHeldBy(member)) continue;
             boolean isInnocent = hasClosed && run.status().deliveryCount() == 1;
-            release(run, isInnocent ? RetryBackoff.NONE : limits.backoff(), limits, nowMs);
+            release(run, isInnocent ? RetryBackoff.NONE : limits.backoff(), "", limits, nowMs);
         }
+    }
+
+    /// Makes the records available at once that an earlier leader has given to a member, which now fetches here:
+    /// Kafka's clients acknowledge records only in the session in which they got them. That is no failure, so it
+    /// is never the last delivery.
+    public void releaseEarlier(String member, DeliveryLimits limits) {
+        if (!inherited.removeHolder(member)) return;
+        forEach(0, endOffset(), status -> status.isHeldBy(member), run -> {
+            int deliveries = Math.min(run.status().deliveryCount(), limits.maxDeliveries() - 1);
+            change(run, new Ready(deliveries), true);
+        });
     }
 
     /// The records before `offset` are deleted.
@@ -412,12 +451,14 @@ public final class InFlightRecords {
     /// Returns what has changed since the last call.
     public ChangedState takeChanges(Moment now) {
         observer.onChangesTaken();
+        inherited.onChangesTaken();
         return changes.take(now);
     }
 
     /// All changes that were taken are stored.
     public void onChangesStored() {
         observer.onChangesStored();
+        inherited.onChangesStored();
     }
 
     /// What was taken has not been stored: the next [#takeChanges] returns the whole state.

@@ -97,7 +97,7 @@ final class OffsetSelection implements BatchSelection {
     private void acquire(OffsetRange offsets) {
         var run = records.findAvailable(offsets.first(), offsets.end());
         for (; run != null; run = records.findAvailable(run.end(), offsets.end())) {
-            records.acquire(run.first(), run.end(), member, nowMs + limits.lockDurationMs());
+            records.acquire(run.first(), run.end(), member, nowMs, limits.lockDurationMs());
             acquired.add(run.first(), run.end(), run.status().deliveryCount() + 1);
         }
     }

@@ -63,7 +63,11 @@ public final class OrderedRecords {
     /// Whether the limits allow to deliver one of the known records.
     public boolean hasAvailable(DeliveryLimits limits, long nowMs) {
         records.endPauses(nowMs);
-        return readyCount() > 0 && records.freeLocks(limits) > 0 && (records.mayBegin() || records.hasRetries());
+        return readyCount() > 0 && freeLocks(limits) > 0 && (records.mayBegin() || records.hasRetries());
+    }
+
+    private long freeLocks(DeliveryLimits limits) {
+        return order.byKey() && records.inherited().hasUnstoredEnd() ? 0 : records.freeLocks(limits);
     }
 
     /// About the heap that the known records take.
@@ -85,7 +89,7 @@ public final class OrderedRecords {
     public BatchSelection select(String member, int maxRecords, DeliveryLimits limits, Moment now) {
         records.endPauses(now.ms());
         expire(limits, now.wallMs());
-        long count = Math.min(maxRecords, records.freeLocks(limits));
+        long count = Math.min(maxRecords, freeLocks(limits));
         var selection = new OffsetSelection(records, member, count, limits, now.ms());
         if (records.mayBegin()) selectReady(selection);
         else selectRetries(selection, limits, now.wallMs());

@@ -6,8 +6,8 @@ public enum DeliveryState {
     /// Can be delivered to a member.
     AVAILABLE(0),
 
-    /// A member has it, until it acknowledges the record or its lock expires. Never stored: after a failure the
-    /// record is available again.
+    /// A member has it, until it acknowledges the record or its lock expires. Stored as [#AVAILABLE] with
+    /// a [RecordLock].
     ACQUIRED(1),
 
     /// Processed successfully. Final.

@@ -95,6 +95,23 @@ public record ShareState(
                 epoch, leaderEpoch, startOffset, (int) Math.min(Integer.MAX_VALUE, count), batches, progress);
     }
 
+    /// For another cluster, at which the workers of this cluster cannot acknowledge.
+    public ShareState withoutLocks() {
+        var unlocked = batches.stream()
+                .filter(batch -> batch.deliveryCount() > 0 || batch.lock().equals(RecordLock.NONE))
+                .map(batch -> new StateBatch(batch.offsets(), batch.state(), batch.deliveryCount(), batch.pause()))
+                .toList();
+        return new ShareState(epoch, leaderEpoch, startOffset, completeCount, unlocked, progress);
+    }
+
+    /// The lock that ends last; [RecordLock#NONE] if there is none.
+    public RecordLock lastLock() {
+        return batches.stream()
+                .map(StateBatch::lock)
+                .max(Comparator.comparingLong(RecordLock::untilMs))
+                .orElse(RecordLock.NONE);
+    }
+
     /// One past the last offset of which something is stored.
     public long endOffset() {
         long batchesEnd =

@@ -130,7 +130,7 @@ class AcquisitionTest {
             assertEquals(Errors.NONE, records.acknowledge("a", List.of(accepted), LIMITS, 0));
         }
         assertEquals(end, records.nextOffset(LIMITS, 0));
-        assertEquals(1, records.takeChanges(new Moment(0, 0)).allAsBatches().size());
+        assertEquals(2, records.takeChanges(new Moment(0, 0)).allAsBatches().size(), "the lock, and all the rest");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.millrace.coordinator.sharestate.DeliveryState;
 import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Pause;
 import io.millrace.coordinator.sharestate.Progress;
+import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.model.OffsetRange;
@@ -34,7 +35,7 @@ class InFlightRecordsTest {
     private final InFlightRecords records = new InFlightRecords(0);
 
     InFlightRecordsTest() {
-        records.acquire(0, 10, "a", 30_000);
+        records.acquire(0, 10, "a", 0, 30_000);
         records.takeChanges(NOW);
     }
 
@@ -126,7 +127,7 @@ class InFlightRecordsTest {
     @Test
     void aLockExpiresUnlessItIsRenewed() {
         assertEquals(Errors.NONE, acknowledge("a", 0, 4, RENEW));
-        assertFalse(records.hasChanges(), "who has a record is not stored");
+        assertTrue(records.hasChanges(), "a renewal is stored");
         assertEquals(30_000, records.nextTimeMs());
         records.expireLocks(LIMITS, 29_999);
         assertEquals(10, next(29_999));
@@ -146,7 +147,7 @@ class InFlightRecordsTest {
 
     @Test
     void aMemberThatLeavesReleasesOnlyItsOwnRecords() {
-        records.acquire(10, 20, "b", 30_000);
+        records.acquire(10, 20, "b", 0, 30_000);
         records.release("b", true, LIMITS, 1_000);
         assertEquals(10, next(1_000));
         assertEquals(Errors.NONE, acknowledge("a", 0, 10, ACCEPT));
@@ -157,7 +158,7 @@ class InFlightRecordsTest {
         for (int delivery = 2; delivery <= 3; delivery++) {
             records.release("a", true, LIMITS, 1_000);
             assertEquals(0, next(1_000));
-            records.acquire(0, 10, "a", 30_000);
+            records.acquire(0, 10, "a", 0, 30_000);
         }
         records.release("a", true, LIMITS, 1_000);
         assertEquals(10, records.startOffset());
@@ -166,7 +167,7 @@ class InFlightRecordsTest {
 
     @Test
     void recordsThatMembersHaveAreLimited() {
-        records.acquire(10, 100, "b", 30_000);
+        records.acquire(10, 100, "b", 0, 30_000);
         assertEquals(InFlightRecords.NONE, next(1_000));
         assertEquals(Errors.NONE, acknowledge("b", 50, 60, ACCEPT));
         assertEquals(100, next(1_000), "final records do not count, even after one that is not");
@@ -189,10 +190,7 @@ class InFlightRecordsTest {
         var all = new ChangedState(
                 2,
                 2,
-                List.of(
-                        batch(2, 5, DeliveryState.AVAILABLE, 0),
-                        batch(7, 8, DeliveryState.AVAILABLE, 1),
-                        batch(8, 10, DeliveryState.AVAILABLE, 0)),
+                List.of(locked(2, 5, "a", 0), batch(7, 8, DeliveryState.AVAILABLE, 1), locked(8, 10, "a", 0)),
                 OffsetSet.EMPTY.with(5, 7));
         assertEquals(all, records.takeChanges(NOW));
     }
@@ -200,12 +198,15 @@ class InFlightRecordsTest {
     /// A record that is delivered again before its release was stored: the store must learn of the first
     /// delivery.
     @Test
-    void aDeliveryIsNotStoredBeforeItEnds() {
+    void aDeliveryIsStoredAsALockUntilItEnds() {
         assertEquals(Errors.NONE, acknowledge("a", 0, 10, RELEASE));
-        records.acquire(0, 10, "b", 30_000);
-        assertEquals(
-                List.of(batch(0, 10, DeliveryState.AVAILABLE, 1)),
-                records.takeChanges(NOW).batches());
+        records.acquire(0, 10, "b", 0, 30_000);
+        assertEquals(List.of(locked(0, 10, "b", 1)), records.takeChanges(NOW).batches());
+    }
+
+    private static StateBatch locked(long first, long end, String member, int earlierDeliveries) {
+        var lock = new RecordLock(member, 30_000, NOW.wallMs() - NOW.ms() + 30_000);
+        return new StateBatch(range(first, end), DeliveryState.AVAILABLE, earlierDeliveries, Pause.NONE, lock);
     }
 
     @Test
@@ -220,7 +221,7 @@ class InFlightRecordsTest {
         assertEquals(30, restored.endOffset());
         assertEquals(2 + 2 + 6, restored.unfinishedCount(restored.endOffset()));
         assertEquals(8, restored.nextOffset(LIMITS, 0), "between two batches are records that were never delivered");
-        restored.acquire(12, 14, "a", 30_000);
+        restored.acquire(12, 14, "a", 0, 30_000);
         restored.release("a", true, LIMITS, 1_000);
         assertEquals(2 + 6, restored.unfinishedCount(restored.endOffset()), "the third delivery was the last");
     }
@@ -246,9 +247,9 @@ class InFlightRecordsTest {
         var stored = records.takeChanges(NOW).batches();
         assertEquals(List.of(batch(0, 2, DeliveryState.ARCHIVING, 1), batch(2, 3, DeliveryState.ARCHIVING, 1)), stored);
         var again = restored(0, stored, NOW).nextDead(10);
-        assertEquals(List.of(new DeadRecords(range(0, 3), 1, DeadReason.UNKNOWN)), again, "also after a failure");
-        var first = new DeadRecords(range(0, 2), 1, DeadReason.REJECTED);
-        var second = new DeadRecords(range(2, 3), 1, DeadReason.DELIVERED_TOO_OFTEN);
+        assertEquals(List.of(new DeadRecords(range(0, 3), 1, DeadReason.UNKNOWN, "")), again, "also after a failure");
+        var first = new DeadRecords(range(0, 2), 1, DeadReason.REJECTED, "");
+        var second = new DeadRecords(range(2, 3), 1, DeadReason.DELIVERED_TOO_OFTEN, "");
         assertEquals(List.of(first, second), records.nextDead(10));
         assertEquals(List.of(first), records.nextDead(1));
         records.archiveDead(range(0, 2));
@@ -269,7 +270,7 @@ class InFlightRecordsTest {
             assertEquals(10, records.nextOffset(limits, nowMs + pauseMs - 1), "others are delivered meanwhile");
             nowMs += pauseMs;
             assertEquals(0, records.nextOffset(limits, nowMs));
-            records.acquire(0, 10, "a", nowMs + 30_000);
+            records.acquire(0, 10, "a", 0, nowMs + 30_000);
         }
         records.expireLocks(limits, nowMs + 30_000);
         assertEquals(nowMs + 33_000, records.nextTimeMs());
@@ -278,12 +279,12 @@ class InFlightRecordsTest {
     /// Otherwise a worker that crashes and is restarted would use up all deliveries at once.
     @Test
     void onlyAMemberThatClosesReturnsNewRecordsWithoutAPause() {
-        records.acquire(10, 20, "b", 30_000);
+        records.acquire(10, 20, "b", 0, 30_000);
         records.release("a", false, PAUSING, 1_000);
         records.release("b", true, PAUSING, 1_000);
         assertEquals(10, next(1_000), "its application has perhaps not seen them");
 
-        records.acquire(10, 20, "b", 30_000);
+        records.acquire(10, 20, "b", 0, 30_000);
         records.release("b", true, PAUSING, 1_000);
         assertEquals(20, next(1_000));
         assertEquals(20, records.pausedCount());
@@ -312,7 +313,7 @@ class InFlightRecordsTest {
         for (long first = 10; first < 150_010; first += 100) {
             long nowMs = first / 10;
             assertEquals(first, records.nextOffset(PAUSING, nowMs));
-            records.acquire(first, first + 100, "b", Long.MAX_VALUE);
+            records.acquire(first, first + 100, "b", 0, Long.MAX_VALUE);
             var all = LongStream.range(first, first + 100)
                     .mapToObj(offset -> new Acknowledgement(range(offset, offset + 1), types.get((int) (offset % 3))))
                     .toList();
@@ -334,7 +335,7 @@ class InFlightRecordsTest {
     @Test
     void whenTheStateIsTooLargeOnlyRetriesAreDelivered() {
         var limits = LIMITS.withMaxRecordLocks(Integer.MAX_VALUE);
-        for (int i = 1; i < InFlightRecords.MAX_RUNS; i++) records.acquire(9 + i, 10 + i, "member " + i, 30_000);
+        for (int i = 1; i < InFlightRecords.MAX_RUNS; i++) records.acquire(9 + i, 10 + i, "member " + i, 0, 30_000);
         assertEquals(InFlightRecords.NONE, records.nextOffset(limits, 0));
 
         assertEquals(Errors.NONE, acknowledge("member 5", 14, 15, RELEASE));

@@ -8,6 +8,7 @@ import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.OffsetRange;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,6 +40,7 @@ class RandomDeliveryTest {
     private ShareState stored = ShareState.initial(0, 0, 0);
 
     private Set<Long> storedFinished = Set.of();
+    private Map<Long, Lock> storedLocks = Map.of();
     private int[] storedDeliveries = new int[LOG_END];
     private InFlightRecords records = new InFlightRecords(0);
 
@@ -188,7 +190,7 @@ class RandomDeliveryTest {
         records.onChangesStored();
         storedFinished = Set.copyOf(finished);
         storedDeliveries = deliveries.clone();
-        for (long offset : locks.keySet()) storedDeliveries[(int) offset]--;
+        storedLocks = Map.copyOf(locks);
     }
 
     /// Another node leads the partition, and knows only what was stored.
@@ -196,6 +198,7 @@ class RandomDeliveryTest {
         records = new InFlightRecords(stored, new Moment(nowMs, nowMs));
         if (ordered != null) ordered = new OrderedRecords(records, BY_KEY);
         locks.clear();
+        locks.putAll(storedLocks);
         finished.retainAll(storedFinished);
         System.arraycopy(storedDeliveries, 0, deliveries, 0, LOG_END);
         assertTrue(finished.containsAll(accepted), context + ": an acknowledgement was forgotten");

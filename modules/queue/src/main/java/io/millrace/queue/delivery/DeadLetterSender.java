@@ -4,6 +4,7 @@ import io.millrace.coordinator.delivery.InFlightRecords;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.OffsetRange;
+import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
@@ -28,6 +29,7 @@ final class DeadLetterSender {
 
     private final SharePartition key;
     private final InFlightRecords records;
+    private final StoredStateWriter writer;
     private final Shard shard;
     private final DeliveryContext context;
     private final Runnable onArchived;
@@ -37,9 +39,15 @@ final class DeadLetterSender {
 
     /// @param onArchived runs when records were archived
     DeadLetterSender(
-            SharePartition key, InFlightRecords records, Shard shard, DeliveryContext context, Runnable onArchived) {
+            SharePartition key,
+            InFlightRecords records,
+            StoredStateWriter writer,
+            Shard shard,
+            DeliveryContext context,
+            Runnable onArchived) {
         this.key = key;
         this.records = records;
+        this.writer = writer;
         this.shard = shard;
         this.context = context;
         this.onArchived = onArchived;
@@ -49,12 +57,16 @@ final class DeadLetterSender {
     void send() {
         if (isSending || isClosed) return;
         var dead = records.nextDead(MAX_RANGES).stream()
-                .map(range -> new DeadRecords(
-                        range.offsets(), range.deliveryCount(), range.reason().text()))
+                .map(range -> new DeadRecords(range.offsets(), range.deliveryCount(), range.message()))
                 .toList();
         if (dead.isEmpty()) return;
         isSending = true;
-        context.deadLetters().write(shard, key, dead, end -> archive(dead, end)).thenAccept(code -> onSent(dead, code));
+        // unless it is stored that they are dead, the next leader could let a worker accept them
+        writer.store()
+                .flatMap(code -> code == Errors.NONE
+                        ? context.deadLetters().write(shard, key, dead, end -> archive(dead, end))
+                        : Promise.completed(code))
+                .thenAccept(code -> onSent(dead, code));
     }
 
     /// The records before `end` are in the dead-letter topic.

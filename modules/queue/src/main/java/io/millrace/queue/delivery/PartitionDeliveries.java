@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -130,10 +129,25 @@ final class PartitionDeliveries {
         var delivery = deliveries.get(key);
         if (delivery != null && delivery.isCurrent()) return delivery.acknowledge(session, acknowledgements);
         var partition = partitionIfOpen(key);
-        if (delivery != null || partition == null || !partition.isLeader())
-            return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
-        return Promise.completed(
-                session.lease() == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_RECORD_STATE);
+        if (partition == null || !partition.isLeader()) return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+        if (session.lease() == null)
+            return Promise.completed(
+                    delivery == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.NOT_LEADER_OR_FOLLOWER);
+        // An earlier leader may have stored the lock. The receipt of a deleted group must not create a state.
+        return loop.context().store().summaries(shard, List.of(key)).flatMap(results -> {
+            if (!(results.get(key) instanceof SummaryResult.Found stored) || !partition.isLeader())
+                return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
+            return stored.startOffset() == ShareState.UNKNOWN_OFFSET
+                    ? Promise.completed(Errors.INVALID_RECORD_STATE)
+                    : current(key, partition, stored).acknowledge(session, acknowledgements);
+        });
+    }
+
+    private PartitionDelivery current(SharePartition key, Partition partition, SummaryResult.Found stored) {
+        var existing = deliveries.get(key);
+        return existing != null && existing.isCurrent() && !existing.isOlderThan(stored.epoch())
+                ? existing
+                : create(key, partition);
     }
 
     /// Counts the unfinished records of a group. Empty if this node does not lead the partition, or cannot read
@@ -146,9 +160,7 @@ final class PartitionDeliveries {
                 return Promise.completed(Optional.empty());
             if (stored.startOffset() == ShareState.UNKNOWN_OFFSET)
                 return Promise.completed(Optional.of(countForNewGroup(key, partition)));
-            var existing = deliveries.get(key);
-            boolean isUsable = existing != null && existing.isCurrent() && !existing.isOlderThan(stored.epoch());
-            return (isUsable ? Objects.requireNonNull(existing) : create(key, partition)).count();
+            return current(key, partition, stored).count();
         });
     }
 

@@ -111,6 +111,8 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         if (!source.partition().hasAllCommittedRecords()) return Promise.completed(AcquireResult.NOTHING);
         var lease = request.session().lease();
         if (lease != null && lease.isProbe()) return Promise.completed(probe());
+        if (lease == null)
+            known.records().releaseEarlier(request.member(), source.settings().limits());
         int memberCount = Math.max(1, members.count(context.nowMs()));
         int count = locks.countFor(request, memberCount);
         if (count == 0) return Promise.completed(AcquireResult.NOTHING);
@@ -129,7 +131,16 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
                         request.session().adjust(limits),
                         () -> refusal(request))
                 .run()
-                .map(this::onRead);
+                .map(result -> {
+                    if (result instanceof AcquireResult.Acquired) storeLocks(known, request.session());
+                    return onRead(result);
+                });
+    }
+
+    /// The response does not wait for this: if the write failed, the records might be locked for nobody.
+    private static void storeLocks(LoadedState known, ShareSession session) {
+        if (session.lease() == null) known.writer().storeSoon();
+        else known.writer().store();
     }
 
     /// Notifies a fetch that waits after this time.
@@ -224,12 +235,13 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         switch (result) {
             case StoredStateReader.Result.Found found -> {
                 var records = found.records();
+                var writer = new StoredStateWriter(source, leaderEpoch, found, this);
                 var loaded = new LoadedState(
                         records,
                         new Lookahead(source, records, this::onChanged),
-                        new StoredStateWriter(source, leaderEpoch, found, this),
+                        writer,
                         new StoredStateCheck(key(), leaderEpoch, found.epoch(), source.shard(), context),
-                        new DeadLetterSender(key(), records, source.shard(), context, this::onChanged));
+                        new DeadLetterSender(key(), records, writer, source.shard(), context, this::onChanged));
                 chooseFormat(records);
                 // nothing is delivered before a new start offset is stored: the next leader might choose a later one
                 if (records.hasChanges()) loaded.writer().store().thenAccept(_ -> onStartStored(loaded));
@@ -257,21 +269,32 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
 
     /// Applies what a member did with records. Completes with NONE when it is stored, or with Kafka's error.
     Promise<Errors> acknowledge(ShareSession session, List<Acknowledgement> acknowledgements) {
+        if (session.lease() != null) {
+            // the request may be repeated, and only the state tells that its records are finished
+            keepUntilMs = context.nowMs() + KEEP_MS;
+            if (state == null) load();
+        }
+        if (refusal != Errors.NONE) return Promise.completed(refusal);
         var known = state;
-        if (known == null) return Promise.completed(Errors.INVALID_RECORD_STATE);
+        if (known == null)
+            return session.lease() == null
+                    ? Promise.completed(Errors.INVALID_RECORD_STATE)
+                    : waiting.awaitTurn()
+                            .flatMap(isTurn -> isTurn
+                                    ? acknowledge(session, acknowledgements)
+                                    : Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER));
         var limits = session.adjust(source.settings().limits());
         var code = session.lease() == null
                 ? known.records().acknowledge(session.member(), acknowledgements, limits, context.nowMs())
-                : known.records().acknowledgeLease(session.member(), acknowledgements, limits, context.nowMs());
+                : known.records()
+                        .acknowledgeLease(session.member(), session.adjust(acknowledgements), limits, context.nowMs());
         if (code != Errors.NONE) return Promise.completed(code);
-        // the request may be repeated, and only the state tells that its records are finished
-        if (session.lease() != null) keepUntilMs = context.nowMs() + KEEP_MS;
+
         source.counters().onAcknowledged(acknowledgements);
         for (var each : acknowledgements)
             if (each.type() == AcknowledgeType.GAP)
                 known.lookahead().onMissing(each.offsets().first());
-        boolean isRenewal = acknowledgements.stream().allMatch(one -> one.type() == AcknowledgeType.RENEW);
-        var stored = isRenewal ? Promise.completed(Errors.NONE) : known.writer().store();
+        var stored = known.writer().store();
         onChanged();
         return stored;
     }
@@ -352,7 +375,8 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     /// @param hasClosed whether the member has ended it, and not failed
     void endSession(String member, long session, boolean hasClosed) {
         if (!members.endSession(member, session)) return;
-        if (state != null)
+        // a node that stops gives up its partitions, and then ends the connections of members that are well
+        if (state != null && (hasClosed || isCurrent()))
             state.records().release(member, hasClosed, source.settings().limits(), context.nowMs());
         onChanged();
     }

@@ -16,13 +16,16 @@ final class ShareAcknowledgements {
 
     private final RequestContext context;
     private final ShareDeliveries deliveries;
+    private final AcknowledgementRelay relay;
     private final boolean hasRenewals;
     private final Map<PartitionId, AcknowledgementBatches> batches = new LinkedHashMap<>();
 
     /// @param hasRenewals whether the request says that it has some
-    ShareAcknowledgements(RequestContext context, ShareDeliveries deliveries, boolean hasRenewals) {
+    ShareAcknowledgements(
+            RequestContext context, ShareDeliveries deliveries, AcknowledgementRelay relay, boolean hasRenewals) {
         this.context = context;
         this.deliveries = deliveries;
+        this.relay = relay;
         this.hasRenewals = hasRenewals;
     }
 
@@ -61,9 +64,12 @@ final class ShareAcknowledgements {
 
         var shards = deliveries.shards();
         return shards.call(
-                shards.owner(context.image().sourceId(partition.topicId()), partition.index()),
-                context.shard(),
-                owner -> deliveries.of(owner).acknowledge(key, session, acknowledgements.get()),
-                () -> Errors.NOT_LEADER_OR_FOLLOWER);
+                        shards.owner(context.image().sourceId(partition.topicId()), partition.index()),
+                        context.shard(),
+                        owner -> deliveries.of(owner).acknowledge(key, session, acknowledgements.get()),
+                        () -> Errors.NOT_LEADER_OR_FOLLOWER)
+                .flatMap(code -> code == Errors.NOT_LEADER_OR_FOLLOWER && session.lease() == null
+                        ? relay.send(context.shard(), key, session.member(), acknowledgements.get())
+                        : Promise.completed(code));
     }
 }

@@ -1,11 +1,14 @@
 package io.millrace.queue.delivery;
 
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.replica.Shard;
 import io.millrace.request.RequestContext;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.wire.LeaseField.Lease;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +21,13 @@ public final class ShareRequests {
     private static final int MAX_MEMBER_ID_LENGTH = 36;
 
     private final ShareDeliveries deliveries;
+    private final AcknowledgementRelay relay;
     private final List<ShareSessions> sessionsByLoop;
 
     /// @param limits of the share sessions of all loops together
-    public ShareRequests(ShareDeliveries deliveries, SessionLimits limits) {
+    /// @param brokers returns the clients with which a shard reaches the new leaders of partitions
+    public ShareRequests(ShareDeliveries deliveries, SessionLimits limits, Function<Shard, BrokerClients> brokers) {
+        this.relay = new AcknowledgementRelay(brokers);
         this.deliveries = deliveries;
         int loops = deliveries.shards().all().size();
         var ofLoop = new SessionLimits(Math.ceilDiv(limits.sessions(), loops), limits.partitions() / loops);
@@ -49,7 +55,7 @@ public final class ShareRequests {
 
     /// The acknowledgements of a request, none yet.
     ShareAcknowledgements acknowledgements(RequestContext request, boolean hasRenewals) {
-        return new ShareAcknowledgements(request, deliveries, hasRenewals);
+        return new ShareAcknowledgements(request, deliveries, relay, hasRenewals);
     }
 
     /// The duration of a member's record locks.

@@ -1,5 +1,6 @@
 package io.millrace.queue.delivery;
 
+import io.millrace.coordinator.delivery.Acknowledgement;
 import io.millrace.coordinator.delivery.DeliveryLimits;
 import io.millrace.model.PartitionId;
 import io.millrace.wire.LeaseField;
@@ -58,6 +59,16 @@ final class ShareSession {
         if (lease == null) return limits;
         var locked = lease.lockMs() == LeaseField.OF_GROUP ? limits : limits.withLockDuration(lease.lockMs());
         return lease.delayMs() == LeaseField.OF_GROUP ? locked : locked.withPause(lease.delayMs());
+    }
+
+    /// The acknowledgements with what a lease says about them.
+    List<Acknowledgement> adjust(List<Acknowledgement> acknowledgements) {
+        if (lease == null) return acknowledgements;
+        var error = lease.error();
+        boolean keepsLockLength = lease.lockMs() == LeaseField.OF_GROUP;
+        return acknowledgements.stream()
+                .map(each -> new Acknowledgement(each.offsets(), each.type(), error, keepsLockLength))
+                .toList();
     }
 
     long id() {

@@ -5,11 +5,13 @@ import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
+import io.millrace.net.Loop;
 import io.millrace.queue.sharestate.ShareStateStore.Change;
 import io.millrace.replica.Shard;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Stores the changes of a group's state in a partition. One write is in progress at a time; what changes
 /// meanwhile is in the next one. Transient errors are retried. Belongs to the loop of the partition.
@@ -17,6 +19,9 @@ final class StoredStateWriter {
 
     private static final long FIRST_RETRY_NS = 20_000_000;
     private static final long MAX_RETRY_NS = 1_000_000_000;
+
+    /// For how long [#storeSoon] waits for a write that is needed anyway.
+    private static final long LINGER_NS = 10_000_000;
 
     /// What the owner of the state does about the end of a write.
     interface Listener {
@@ -48,6 +53,7 @@ final class StoredStateWriter {
     /// Those who wait for the one in progress.
     private List<Promise<Errors>> storing = new ArrayList<>();
 
+    private Loop.@Nullable Timer lingerTimer;
     private boolean isScheduled;
     private boolean isWriting;
     private long retryNs = FIRST_RETRY_NS;
@@ -82,6 +88,11 @@ final class StoredStateWriter {
         if (records.hasChanges() || areSkippedGone) schedule();
     }
 
+    /// Stores new locks. Quick members acknowledge before that, and need no write for them.
+    void storeSoon() {
+        if (lingerTimer == null) lingerTimer = shard.loop().schedule(LINGER_NS, this::store);
+    }
+
     boolean isIdle() {
         return !isScheduled && !isWriting && !records.hasChanges();
     }
@@ -95,6 +106,8 @@ final class StoredStateWriter {
 
     private void write() {
         isScheduled = false;
+        if (lingerTimer != null) lingerTimer.cancel();
+        lingerTimer = null;
         if (refusal != Errors.NONE) return;
         isWriting = true;
         storing = waiting;

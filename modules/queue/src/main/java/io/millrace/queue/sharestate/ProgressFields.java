@@ -47,7 +47,7 @@ final class ProgressFields {
                 : new Pause(require(field, 2 * Long.BYTES).getLong(), field.getLong());
     }
 
-    private static ByteBuffer require(ByteBuffer field, int bytes) {
+    static ByteBuffer require(ByteBuffer field, int bytes) {
         if (field.remaining() < bytes)
             throw new IllegalArgumentException("a field has only " + field.remaining() + " bytes");
         return field;

@@ -40,6 +40,7 @@ public final class ShareCoordinator {
     /// Dead letters must not delay the requests about states.
     private final PerShard<BrokerClients> deadLetterClients;
 
+    private final PerShard<BrokerClients> relayClients;
     private final ShardContext context;
     private final Shards shards;
 
@@ -51,6 +52,7 @@ public final class ShareCoordinator {
         this.clients = new PerShard<>(
                 shards, shard -> new ShareStateClient(shard, context.nodeId(), context.clock(), brokers.of(shard)));
         this.deadLetterClients = BrokerClients.perShard(context, shards, "dead letters");
+        this.relayClients = BrokerClients.perShard(context, shards, "acknowledgements");
     }
 
     /// Starts and stops coordinators according to the partitions that this node leads. Called on the shard's loop
@@ -64,6 +66,12 @@ public final class ShareCoordinator {
         coordinators.close(shard);
         clients.of(shard).close();
         deadLetterClients.of(shard).close();
+        relayClients.of(shard).close();
+    }
+
+    /// The clients with which a shard passes acknowledgements on to the new leaders of partitions.
+    public BrokerClients relayClients(Shard shard) {
+        return relayClients.of(shard);
     }
 
     /// The state of all share groups, wherever it is.

@@ -3,6 +3,7 @@ package io.millrace.queue.sharestate;
 import io.millrace.coordinator.sharestate.DeliveryState;
 import io.millrace.coordinator.sharestate.Pause;
 import io.millrace.coordinator.sharestate.Progress;
+import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareRecord;
 import io.millrace.coordinator.sharestate.ShareRecord.Deleted;
@@ -23,7 +24,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes the records of `__share_group_state`, byte for byte as Kafka 4.4 writes them, but
-/// for the [ProgressFields].
+/// for the [ProgressFields] and the [RecordLockField].
 ///
 /// A key starts with its type: 0 for a snapshot, 1 for an update. A value starts with its version, which is 0. A
 /// snapshot without value is a deletion. Records of other types are skipped.
@@ -125,7 +126,9 @@ final class ShareRecordCodec {
                     .int64(batch.offsets().end() - 1)
                     .int8(batch.state().number())
                     .int16(batch.deliveryCount());
-            if (batch.pause().equals(Pause.NONE)) out.varint(0);
+            if (!batch.lock().equals(RecordLock.NONE))
+                out.varint(1).tag(RecordLockField.TAG, RecordLockField.toBytes(batch.lock()));
+            else if (batch.pause().equals(Pause.NONE)) out.varint(0);
             else out.varint(1).tag(ProgressFields.TAG, ProgressFields.toBytes(batch.pause()));
         }
         boolean isKnown = completeCount != ShareState.UNKNOWN_COUNT;
@@ -165,8 +168,14 @@ final class ShareRecordCodec {
         for (; count > 0; count--) {
             var offsets = new OffsetRange(in.int64(), in.int64() + 1);
             var state = DeliveryState.of((byte) in.int8());
+            int deliveryCount = in.int16();
+            var tags = in.tags();
             batches.add(new StateBatch(
-                    offsets, state, in.int16(), ProgressFields.pause(in.tags().get(ProgressFields.TAG))));
+                    offsets,
+                    state,
+                    deliveryCount,
+                    ProgressFields.pause(tags.get(ProgressFields.TAG)),
+                    RecordLockField.parse(tags.get(RecordLockField.TAG))));
         }
         return List.copyOf(batches);
     }

@@ -34,7 +34,7 @@ public final class ShareStateField {
         if (state != null)
             partition
                     .unknownTaggedFields()
-                    .add(new RawTaggedField(TAG, Utils.toArray(ShareRecordCodec.encodeState(state))));
+                    .add(new RawTaggedField(TAG, Utils.toArray(ShareRecordCodec.encodeState(state.withoutLocks()))));
         return partition;
     }
 

@@ -204,7 +204,8 @@ public final class ShareStateHandlers {
                             .setErrorCode(code.code())
                             .setErrorMessage(messageOf(code));
                     if (!(result instanceof Found(var state))) return answer;
-                    return ProgressFields.with(state.progress().withoutFinished(), answer)
+                    ProgressFields.with(state.progress().withoutFinished(), answer);
+                    return RecordLockField.with(state.lastLock(), answer)
                             .setStateEpoch(state.epoch())
                             .setLeaderEpoch(state.leaderEpoch())
                             .setStartOffset(state.startOffset())

@@ -49,7 +49,7 @@ final class ShareStateMessages {
 
     static List<ReadShareGroupStateResponseData.StateBatch> batches(ShareState state) {
         return state.batches().stream()
-                .map(batch -> ProgressFields.with(batch.pause(), new ReadShareGroupStateResponseData.StateBatch())
+                .map(batch -> withTags(batch, new ReadShareGroupStateResponseData.StateBatch())
                         .setFirstOffset(batch.offsets().first())
                         .setLastOffset(batch.offsets().end() - 1)
                         .setDeliveryState(batch.state().number())
@@ -77,7 +77,16 @@ final class ShareStateMessages {
     /// @param tags the batch with its tagged fields
     private static StateBatch batch(long first, long last, byte state, short deliveryCount, Message tags) {
         var pause = ProgressFields.pause(ProgressFields.in(tags));
-        return new StateBatch(new OffsetRange(first, last + 1), DeliveryState.of(state), deliveryCount, pause);
+        return new StateBatch(
+                new OffsetRange(first, last + 1),
+                DeliveryState.of(state),
+                deliveryCount,
+                pause,
+                RecordLockField.read(tags));
+    }
+
+    private static <M extends Message> M withTags(StateBatch batch, M message) {
+        return RecordLockField.with(batch.lock(), ProgressFields.with(batch.pause(), message));
     }
 
     /// @param changes by partition, all of the same group
@@ -99,7 +108,7 @@ final class ShareStateMessages {
     }
 
     private static WriteShareGroupStateRequestData.StateBatch batch(StateBatch batch) {
-        return ProgressFields.with(batch.pause(), new WriteShareGroupStateRequestData.StateBatch())
+        return withTags(batch, new WriteShareGroupStateRequestData.StateBatch())
                 .setFirstOffset(batch.offsets().first())
                 .setLastOffset(batch.offsets().end() - 1)
                 .setDeliveryState(batch.state().number())

@@ -1,6 +1,7 @@
 package io.millrace.queue.sharestate;
 
 import io.millrace.coordinator.sharestate.Progress;
+import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.coordinator.sharestate.StateBatch;
@@ -34,11 +35,13 @@ public interface ShareStateStore {
         /// @param completeCount see [ShareState#completeCount]
         /// @param skippedEnd    see [Progress#skippedEnd]
         /// @param epoch         see [ShareState#epoch]
-        record Found(long startOffset, int leaderEpoch, int completeCount, long skippedEnd, int epoch)
+        /// @param lastLock      see [ShareState#lastLock]
+        record Found(
+                long startOffset, int leaderEpoch, int completeCount, long skippedEnd, int epoch, RecordLock lastLock)
                 implements SummaryResult {
             /// Of a group that has skipped nothing.
             public Found(long startOffset, int leaderEpoch, int completeCount) {
-                this(startOffset, leaderEpoch, completeCount, 0, 0);
+                this(startOffset, leaderEpoch, completeCount, 0, 0, RecordLock.NONE);
             }
 
             /// Whether records may still exist that are older than the group, and that it never got.

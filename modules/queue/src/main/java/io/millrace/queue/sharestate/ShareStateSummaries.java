@@ -124,7 +124,8 @@ final class ShareStateSummaries {
                                     result.deliveryCompleteCount(),
                                     ProgressFields.progress(ProgressFields.in(result))
                                             .skippedEnd(),
-                                    result.stateEpoch()));
+                                    result.stateEpoch(),
+                                    RecordLockField.read(result)));
                 else onError(partition, code, unanswered);
             }
         }

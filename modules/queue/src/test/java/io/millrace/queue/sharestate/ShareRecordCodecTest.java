@@ -7,6 +7,7 @@ import io.millrace.coordinator.sharestate.DeliveryState;
 import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Pause;
 import io.millrace.coordinator.sharestate.Progress;
+import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.coordinator.sharestate.ShareRecord;
 import io.millrace.coordinator.sharestate.ShareRecord.Deleted;
@@ -74,7 +75,10 @@ class ShareRecordCodecTest {
     /// Kafka's reader skips the tagged fields.
     @Test
     void pausesAndFinishedRecordsAreTaggedFields() {
-        var paused = List.of(new StateBatch(new OffsetRange(10, 20), DeliveryState.AVAILABLE, 1, new Pause(7, 3)));
+        var paused = List.of(
+                new StateBatch(new OffsetRange(10, 20), DeliveryState.AVAILABLE, 1, new Pause(7, 3)),
+                new StateBatch(
+                        new OffsetRange(20, 21), DeliveryState.AVAILABLE, 0, Pause.NONE, new RecordLock("a", 5, 9)));
         var progress = new Progress(OffsetSet.EMPTY.with(12, 14), 10);
         var snapshot = new Snapshot(PARTITION, 1, new ShareState(2, 3, 10, 2, paused, progress), 400, 500);
 

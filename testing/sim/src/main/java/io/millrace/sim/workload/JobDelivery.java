@@ -11,6 +11,8 @@ final class JobDelivery {
     private @Nullable AcknowledgeType outcome;
     private long outcomeSentMs = Job.NEVER;
     private long confirmedMs = Job.NEVER;
+    private long lockedUntilMs;
+    private boolean isLease;
 
     JobDelivery(Job job, long requestMs, long responseMs) {
         this.job = job;
@@ -23,7 +25,23 @@ final class JobDelivery {
         outcomeSentMs = nowMs;
     }
 
-    void onConfirmed(long nowMs) {
+    /// A renewal was confirmed, so the lock is stored.
+    void onRenewed(long untilMs) {
+        lockedUntilMs = untilMs;
+    }
+
+    /// Whether the worker certainly holds the job, whichever node leads its partition.
+    boolean isHeldAt(long nowMs) {
+        return nowMs < Math.min(lockedUntilMs, outcomeSentMs);
+    }
+
+    /// Whether a worker has got what is status 200 over HTTP.
+    boolean isAcceptedByLease() {
+        return isLease && is(AcknowledgeType.ACCEPT);
+    }
+
+    void onConfirmed(long nowMs, boolean isLease) {
+        this.isLease = isLease;
         confirmedMs = nowMs;
     }
 

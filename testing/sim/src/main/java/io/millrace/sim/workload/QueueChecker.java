@@ -11,7 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks what the workers of one share group get, also during faults: the order of keys (Q2), that no job is lost
-/// (Q3), that nothing happens too early (Q4), and the order of priorities within a response (Q5).
+/// (Q3), that nothing happens too early (Q4), the order of priorities within a response (Q5),
+/// that stored locks hold (Q6), and that an acceptance is final (Q7).
 final class QueueChecker {
     /// The wall clocks of the nodes differ by less.
     static final int CLOCK_SLACK_MS = 150;
@@ -66,6 +67,8 @@ final class QueueChecker {
         var job = delivery.job();
         if (delivery.responseMs() < job.dueMs() - CLOCK_SLACK_MS) throw violation("Q4", job, "is " + delivery);
         for (var earlier : deliveriesOf(job)) {
+            if (earlier.responseMs() < delivery.requestMs() && earlier.isHeldAt(delivery.responseMs()))
+                throw violation("Q6", job, "is locked, and " + delivery);
             if (earlier.confirmedMs() >= delivery.requestMs()) continue;
             if (earlier.isDecided()) throw violation("S3", job, "is finished, and " + delivery);
             if (delivery.responseMs() < earlier.outcomeSentMs() + spec.backoffMs() - CLOCK_SLACK_MS)
@@ -97,6 +100,18 @@ final class QueueChecker {
             if (!deadReasons.containsKey(job)
                     && deliveriesOf(job).stream().noneMatch(each -> each.is(AcknowledgeType.ACCEPT))) return job;
         return null;
+    }
+
+    /// @param sentMs when the worker asked for the renewal that is confirmed now
+    void onRenewed(JobDelivery delivery, long sentMs) {
+        delivery.onRenewed(sentMs + spec.lockMs() - 2 * CLOCK_SLACK_MS);
+    }
+
+    /// Called at the end.
+    void checkAcceptedJobs() {
+        for (var job : deadReasons.keySet())
+            if (deliveriesOf(job).stream().anyMatch(JobDelivery::isAcceptedByLease))
+                throw violation("Q7", job, "was accepted, and is a dead letter");
     }
 
     /// Called at the end, when the offsets and dead letters of all jobs are known.

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
@@ -29,6 +30,7 @@ final class QueueWorker {
     private static final int RESPONSE_TIMEOUT_MS = 2_000;
     private static final int RETRY_DELAY_MS = 200;
     private static final int MAX_PROCESSING_MS = 400;
+    private static final int MAX_LONG_JOB_MS = 4_000;
     private static final int MAX_RECORDS = 12;
     private static final Lease LEASE = new Lease(LeaseField.OF_GROUP, LeaseField.OF_GROUP, false);
     private static final RetriableErrors ERRORS = RetriableErrors.of(
@@ -151,6 +153,8 @@ final class QueueWorker {
                 .allMatch(this::mayFail);
         if (got.isEmpty()) {
             client.schedule(1 + random.nextInt(20), this::work);
+        } else if (takesLeases && !isHealed && random.nextInt(3) == 0) {
+            workForLong(got);
         } else if (mayFail && random.nextInt(15) == 0) {
             if (!isHealed && random.nextBoolean()) client.disconnect();
             client.schedule(random.nextInt(4_000), this::work);
@@ -174,7 +178,26 @@ final class QueueWorker {
         return type;
     }
 
-    private void acknowledge(Map<Integer, Map<Long, Optional<JobDelivery>>> got) {
+    /// Renews the locks once, and may take longer than they last.
+    private void workForLong(Map<Integer, Map<Long, Optional<JobDelivery>>> got) {
+        long sentMs = nowMs();
+        var request = request(got, _ -> AcknowledgeType.RENEW).setIsRenewAck(true);
+        client.<ShareAcknowledgeResponseData>send(node, request, VERSION, RESPONSE_TIMEOUT_MS)
+                .thenAccept(result -> {
+                    result.stream()
+                            .flatMap(response -> response.responses().stream())
+                            .flatMap(topic -> topic.partitions().stream())
+                            .filter(partition -> partition.errorCode() == Errors.NONE.code())
+                            .flatMap(partition ->
+                                    got.getOrDefault(partition.partitionIndex(), Map.of()).values().stream())
+                            .flatMap(Optional::stream)
+                            .forEach(delivery -> group.checker().onRenewed(delivery, sentMs));
+                    client.schedule(random.nextInt(MAX_LONG_JOB_MS), () -> acknowledge(got));
+                });
+    }
+
+    private ShareAcknowledgeRequestData request(
+            Map<Integer, Map<Long, Optional<JobDelivery>>> got, Function<JobDelivery, AcknowledgeType> type) {
         var topic = new ShareAcknowledgeRequestData.AcknowledgeTopic().setTopicId(group.topicId());
         got.forEach((index, deliveries) -> {
             var partition = new ShareAcknowledgeRequestData.AcknowledgePartition().setPartitionIndex(index);
@@ -183,7 +206,7 @@ final class QueueWorker {
                     .add(new ShareAcknowledgeRequestData.AcknowledgementBatch()
                             .setFirstOffset(offset)
                             .setLastOffset(offset)
-                            .setAcknowledgeTypes(List.of(delivery.map(this::outcome)
+                            .setAcknowledgeTypes(List.of(delivery.map(type)
                                     .orElse(AcknowledgeType.GAP)
                                     .number()))));
             topic.partitions().add(partition);
@@ -194,7 +217,11 @@ final class QueueWorker {
                 .setShareSessionEpoch(epoch++);
         request.topics().add(topic);
         if (takesLeases) LeaseField.write(LEASE, request);
-        client.<ShareAcknowledgeResponseData>send(node, request, VERSION, RESPONSE_TIMEOUT_MS)
+        return request;
+    }
+
+    private void acknowledge(Map<Integer, Map<Long, Optional<JobDelivery>>> got) {
+        client.<ShareAcknowledgeResponseData>send(node, request(got, this::outcome), VERSION, RESPONSE_TIMEOUT_MS)
                 .thenAccept(result -> {
                     if (isFailed(result.map(ShareAcknowledgeResponseData::errorCode))) {
                         startAnew();
@@ -214,7 +241,8 @@ final class QueueWorker {
         var deliveries = sent.stream().flatMap(Optional::stream).toList();
         if (code == Errors.INVALID_RECORD_STATE.code() || code == Errors.INVALID_REQUEST.code())
             deliveries.forEach(JobDelivery::onRefused);
-        else if (!isFailed(Optional.of(code))) deliveries.forEach(delivery -> delivery.onConfirmed(nowMs()));
+        else if (!isFailed(Optional.of(code)))
+            deliveries.forEach(delivery -> delivery.onConfirmed(nowMs(), takesLeases));
     }
 
     /// @param code empty without a response

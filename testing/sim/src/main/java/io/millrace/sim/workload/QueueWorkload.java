@@ -140,6 +140,7 @@ final class QueueWorkload implements Workload {
     private void check() {
         for (var group : groups) {
             group.checker().checkOrderOfKeys();
+            group.checker().checkAcceptedJobs();
             int prompt = group.latency().run();
             context.simulation()
                     .trace(() -> "%s has done %d jobs; %d deliveries had to be prompt"

@@ -12,6 +12,20 @@ class QueueMutationTest {
     static List<Mutation> mutations() {
         return List.of(
                 new Mutation(
+                        "let locks end with their leader",
+                        "Q6",
+                        "coordinator.sharestate.RecordLock",
+                        "remainingMs",
+                        new EmptyBody(),
+                        1),
+                new Mutation(
+                        "confirm that a dead letter is accepted",
+                        "Q7",
+                        "coordinator.delivery.InFlightRecords",
+                        "isTooLateToAccept",
+                        new EmptyBody(),
+                        1),
+                new Mutation(
                         "deliver all records of a key at once",
                         "Q2",
                         "queue.delivery.DeliveryHeaders",

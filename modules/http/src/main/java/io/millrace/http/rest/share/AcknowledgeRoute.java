@@ -107,6 +107,7 @@ public final class AcknowledgeRoute implements Route {
         List<String> receipts = null;
         boolean isBatch = false;
         int timeMs = LeaseField.OF_GROUP;
+        var error = "";
         for (var name = json.nextField(); name != null; name = json.nextField()) {
             if (name.equals("receipt") || name.equals("receipts")) {
                 if (receipts != null) throw json.invalid("the body has either one receipt or a list of receipts");
@@ -114,19 +115,21 @@ public final class AcknowledgeRoute implements Route {
                 receipts = isBatch ? json.texts(ShareRequest.MAX_MESSAGES) : List.of(json.text());
             } else if (!name.isEmpty() && name.equals(kind.timeField)) {
                 timeMs = kind == Kind.RENEW ? ShareRequest.lockMs(json) : (int) json.number(LeaseField.MAX_MS);
+            } else if (name.equals("error") && (kind == Kind.RELEASE || kind == Kind.REJECT)) {
+                error = json.text();
             } else {
                 throw json.unknownField();
             }
         }
         if (receipts == null) throw json.invalid("the body has no receipt");
-        return new Body(receipts, isBatch, acknowledgement(timeMs));
+        return new Body(receipts, isBatch, acknowledgement(timeMs, error));
     }
 
-    private Acknowledgement acknowledgement(int timeMs) {
+    private Acknowledgement acknowledgement(int timeMs, String error) {
         return switch (kind) {
             case ACCEPT -> new Acknowledgement.Accept();
-            case RELEASE -> new Acknowledgement.Release(timeMs);
-            case REJECT -> new Acknowledgement.Reject();
+            case RELEASE -> new Acknowledgement.Release(timeMs, error);
+            case REJECT -> new Acknowledgement.Reject(error);
             case RENEW -> new Acknowledgement.Renew(timeMs);
         };
     }

@@ -84,7 +84,7 @@ public final class OutboundFlow implements Flow {
             batch.send(this::publish, this::finish);
         } finally {
             settle(accepted, new Acknowledgement.Accept());
-            settle(rejected, new Acknowledgement.Reject());
+            settle(rejected, new Acknowledgement.Reject(""));
         }
     }
 

@@ -89,7 +89,7 @@ final class ShareSource implements OutboundFlow.Source {
     /// Gives back what is not settled, and leaves the group.
     void close() throws InterruptedException {
         try (client) {
-            settle(List.copyOf(held), new Acknowledgement.Release(0));
+            settle(List.copyOf(held), new Acknowledgement.Release(0, ""));
             if (unread != null) unread.close();
         }
     }
