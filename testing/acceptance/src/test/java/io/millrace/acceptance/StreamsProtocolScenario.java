@@ -16,6 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The requests of streams groups, one by one.
 @ExtendWith(SharedBroker.class)
@@ -65,6 +67,20 @@ class StreamsProtocolScenario {
                         code(member, new RawStreamsMember(rpc, group, topic).request(0)));
             assertEquals(Errors.NONE, code(member, member.request(-1)));
             assertEquals("Empty", describe(rpc, group).groupState());
+        }
+    }
+
+    /// Members are in epoch 1 only while the first assignment waits for more members.
+    @ParameterizedTest
+    @CsvSource({"0, 2", "30000, 1"})
+    void aNewGroupBeginsAtEpochTwo(String delayMs, int memberEpoch, BrokerProcess broker) throws IOException {
+        var group = TestTopics.uniqueName("app");
+        TestTopics.setGroupConfig(broker, group, "streams.initial.rebalance.delay.ms", delayMs);
+        try (var rpc = RawConnection.connect(broker)) {
+            var member = new RawStreamsMember(rpc, group, TestTopics.create(broker, "in", 1));
+            assertEquals(memberEpoch, member.heartbeat().memberEpoch());
+            var described = describe(rpc, group);
+            assertEquals(List.of(2, memberEpoch), List.of(described.groupEpoch(), described.assignmentEpoch()));
         }
     }
 
