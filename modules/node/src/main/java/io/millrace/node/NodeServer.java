@@ -387,6 +387,7 @@ final class NodeServer implements AutoCloseable {
         broker.links().setBridges(resources.push(http.bridges(listeners)));
         monitoring.serve(restApi);
         monitoring.serve(http.schemaApi(sessions, schemaStore));
+        resources.push(shards::markStopping);
         resources.push(registration::shutDownControlled);
         resources.push(restApi);
         resources.push(http.queueGauges(listeners, context.metrics()));

@@ -29,6 +29,9 @@ public final class Shards {
     private @Nullable PerShard<? extends RemoteReader> remoteReaders;
     private Function<Shard, BrokerClient> localClient = _ -> BrokerClient.NO_PEERS;
 
+    /// Written by the thread that stops the node, and read by all event loops.
+    private volatile boolean isStopping;
+
     /// @param all by the index of their loops
     public Shards(List<Shard> all) {
         this.all = List.copyOf(all);
@@ -36,6 +39,16 @@ public final class Shards {
 
     public List<Shard> all() {
         return all;
+    }
+
+    /// The node is about to end the connections of its clients.
+    public void markStopping() {
+        isStopping = true;
+    }
+
+    /// Whether the end of a connection says nothing about its client.
+    public boolean isStopping() {
+        return isStopping;
     }
 
     /// Sets the extensions that every partition gets when it is opened. Called once, before the loops get the first

@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.metadata.controller.ConfigSchema.ConfigError;

@@ -375,8 +375,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     /// @param hasClosed whether the member has ended it, and not failed
     void endSession(String member, long session, boolean hasClosed) {
         if (!members.endSession(member, session)) return;
-        // a node that stops gives up its partitions, and then ends the connections of members that are well
-        if (state != null && (hasClosed || isCurrent()))
+        if (state != null)
             state.records().release(member, hasClosed, source.settings().limits(), context.nowMs());
         onChanged();
     }

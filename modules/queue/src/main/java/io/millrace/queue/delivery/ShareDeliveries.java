@@ -59,6 +59,8 @@ public final class ShareDeliveries {
     ///
     /// @param hasClosed whether the member has ended it, and not failed
     void endSession(long session, boolean hasClosed) {
+        // the member may be at work, so its locks stay for the next leader
+        if (!hasClosed && shards.isStopping()) return;
         for (var shard : shards.all()) Shards.execute(shard, () -> of(shard).endSession(session, hasClosed));
     }
 }
