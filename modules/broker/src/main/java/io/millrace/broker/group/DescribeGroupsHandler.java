@@ -9,6 +9,7 @@ import io.millrace.request.ApiHandler;
 import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.GenerationField;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
@@ -31,21 +32,23 @@ public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsReq
     public Promise<DescribeGroupsResponseData> handle(RequestContext context, DescribeGroupsRequestData request) {
         var described = request.groups().stream()
                 .map(group -> groups.submit(context.shard(), group, token -> new Describe(token, group))
-                        .map(result -> response(context, group, request.includeAuthorizedOperations(), result)))
+                        .map(result -> response(context, group, request, result)))
                 .toList();
         return Promise.allOf(described).map(all -> new DescribeGroupsResponseData().setGroups(all));
     }
 
     private static DescribedGroup response(
-            RequestContext context, String group, boolean includeOperations, GroupResponse result) {
+            RequestContext context, String group, DescribeGroupsRequestData request, GroupResponse result) {
         return switch (result) {
             case Described described -> {
                 var response = described(described);
+                if (GenerationField.isRequested(request))
+                    new GenerationField(described.generation(), described.leader()).addTo(response);
                 boolean isMissing = described.code() != Errors.NONE;
                 if (isMissing && context.version() >= FIRST_VERSION_WITH_GROUP_ID_NOT_FOUND) {
                     response.setErrorCode(context.countError(described.code()).code())
                             .setErrorMessage("Group " + group + " not found.");
-                } else if (includeOperations) {
+                } else if (request.includeAuthorizedOperations()) {
                     response.setAuthorizedOperations(AuthorizedOperations.ofGroup(context, group));
                 }
                 yield response;

@@ -4,6 +4,7 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.wire.GenerationField;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -40,7 +41,23 @@ public record GroupDescription(
     ///
     /// @param node the coordinator
     /// @param assignor empty if there is none now
-    public record Coordination(int node, String assignor, int epoch, int assignmentEpoch) {}
+    /// @param protocolType such as `consumer` or `connect` in a classic group; otherwise empty
+    /// @param generation of a classic group, or the epoch; -1 if the coordinator does not tell it
+    /// @param leader the member that assigns the partitions; empty if there is none
+    public record Coordination(
+            int node,
+            String assignor,
+            int epoch,
+            int assignmentEpoch,
+            String protocolType,
+            int generation,
+            String leader) {
+
+        /// Of a group whose coordinator assigns the partitions.
+        public Coordination(int node, String assignor, int epoch, int assignmentEpoch) {
+            this(node, assignor, epoch, assignmentEpoch, "", epoch, "");
+        }
+    }
 
     /// A member of a group.
     ///
@@ -72,7 +89,8 @@ public record GroupDescription(
     }
 
     /// Empty if the group does not exist, or its members read a topic that the user may not describe.
-    static Optional<GroupDescription> find(RequestSender kafka, String group) throws IOException, InterruptedException {
+    public static Optional<GroupDescription> find(RequestSender kafka, String group)
+            throws IOException, InterruptedException {
         try {
             return Optional.of(of(kafka, group));
         } catch (ClientException e) {
@@ -89,7 +107,7 @@ public record GroupDescription(
         if (members.isPresent()) return members.get();
         var response = coordinator.send(
                 kafka,
-                Call.of(new DescribeGroupsRequestData().setGroups(List.of(group))),
+                Call.of(GenerationField.request(new DescribeGroupsRequestData().setGroups(List.of(group)))),
                 each -> Errors.forCode(each.groups().getFirst().errorCode()));
         var described = response.groups().getFirst();
         if (described.errorCode() == Errors.GROUP_ID_NOT_FOUND.code()) {
@@ -124,7 +142,15 @@ public record GroupDescription(
                     null,
                     null));
         }
-        var coordination = new Coordination(coordinator.node(), described.protocolData(), -1, -1);
+        var current = GenerationField.read(described);
+        var coordination = new Coordination(
+                coordinator.node(),
+                described.protocolData(),
+                -1,
+                -1,
+                described.protocolType(),
+                current.generation(),
+                current.leader());
         return new GroupDescription(
                 described.groupState(), "classic", classicMembers, subscribed, coordination, List.of());
     }

@@ -45,7 +45,7 @@ final class GroupDescriptions {
     static Decision<GroupCommand, GroupRecord, GroupResponse> decide(@Nullable Group group, Describe describe) {
         var response = group instanceof ClassicGroup classicGroup
                 ? describe(classicGroup)
-                : new Described(Errors.GROUP_ID_NOT_FOUND, describe.group(), "Dead", "", "", List.of());
+                : new Described(Errors.GROUP_ID_NOT_FOUND, describe.group(), "Dead", "", "", -1, "", List.of());
         return Decision.reply(describe.token(), response);
     }
 
@@ -86,6 +86,8 @@ final class GroupDescriptions {
                 metadata.state().kafkaName(),
                 orEmpty(metadata.protocolType()),
                 protocol,
+                metadata.generation(),
+                orEmpty(metadata.leader()),
                 members);
     }
 

@@ -46,7 +46,8 @@ class GroupDescriptionsTest {
     void anUnknownGroupIsDead() {
         var described = shard.call(Described.class, GroupStateMachineHost.describe());
         assertEquals(
-                new Described(Errors.GROUP_ID_NOT_FOUND, GroupStateMachineHost.GROUP, "Dead", "", "", List.of()),
+                new Described(
+                        Errors.GROUP_ID_NOT_FOUND, GroupStateMachineHost.GROUP, "Dead", "", "", -1, "", List.of()),
                 described);
     }
 

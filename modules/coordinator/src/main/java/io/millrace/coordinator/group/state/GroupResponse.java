@@ -113,6 +113,8 @@ public sealed interface GroupResponse {
             String state,
             String protocolType,
             String protocol,
+            int generation,
+            String leader,
             List<DescribedMember> members)
             implements GroupResponse {}
 

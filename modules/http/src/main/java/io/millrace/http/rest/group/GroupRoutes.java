@@ -16,6 +16,7 @@ import io.millrace.json.JsonOutput;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
 /// `/api/v1/consumer-groups` and `/api/v1/consumer-groups/{group}`: the groups, their members, and their deletion.
@@ -44,6 +45,7 @@ public final class GroupRoutes {
     public static RestResponse describe(RestRequest request) throws Problem, IOException, InterruptedException {
         var group = request.parameter("group");
         var description = GroupDescription.of(request.kafka(), group);
+        var coordination = description.coordination();
         var stalls = description.type().equals("share")
                 ? new QueueQueries(request.kafka()).stalls(group)
                 : List.<QueueStall>of();
@@ -52,6 +54,15 @@ public final class GroupRoutes {
                     .field("group_id", group)
                     .field("state", description.state())
                     .field("type", description.type())
+                    .field(
+                            "protocol_type",
+                            description.type().equals("classic") ? coordination.protocolType() : description.type())
+                    .field("protocol", coordination.assignor())
+                    .field("leader", coordination.leader())
+                    .optionalField(
+                            "generation",
+                            Optional.of((long) coordination.generation()).filter(known -> known >= 0))
+                    .field("coordinator", coordination.node())
                     .startArray("members");
             for (var member : description.members()) write(member, out);
             StallWriter.write(stalls, out.endArray());
@@ -64,6 +75,7 @@ public final class GroupRoutes {
                 .field("member_id", member.memberId())
                 .field("client_id", member.clientId())
                 .field("client_host", member.clientHost())
+                .field("host", member.host())
                 .startObject("partitions");
         member.partitions().forEach((topic, partitions) -> {
             out.startArray(topic);
