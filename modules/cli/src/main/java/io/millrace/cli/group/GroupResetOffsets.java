@@ -27,6 +27,7 @@ import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Option;
             "          millrace group reset-offsets billing --undo --execute",
             "An offset outside a partition's range becomes its earliest or its end offset.",
             "The previous offsets are saved in a local file, from which --undo restores them. --undo can be undone.",
-            "JSON: {\"group\",\"executed\",\"kept\",\"offsets\":[{\"topic\",\"partition\",\"from\",\"to\"}]}"
+            "JSON: {\"group\",\"executed\",\"kept\",\"readAs\",\"offsets\":[{\"topic\",\"partition\",\"from\",\"to\"}]}"
         })
 final class GroupResetOffsets extends SingleGroupCommand {
 
@@ -120,7 +121,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
         var plan = offsets.plan(moves);
         if ((execute || dryRun.isSet()) && !dryRun.check(this, plan)) return;
         var backup = execute ? OffsetBackups.saveThenRun(admin, this, offsets, moves, plan) : null;
-        printMoves(moves, backup);
+        printMoves(moves, target.meaning(IsolationLevel.READ_UNCOMMITTED), backup);
     }
 
     /// The type of the group; empty if it does not exist. Fails if it has members: they keep their positions, and would
@@ -183,7 +184,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
     }
 
     /// @param backup the file with the previous offsets; null if nothing was changed
-    private void printMoves(List<OffsetMove> moves, @Nullable String backup) {
+    private void printMoves(List<OffsetMove> moves, String meaning, @Nullable String backup) {
         if (json) {
             var offsets = moves.stream()
                     .map(move -> Json.object(
@@ -193,7 +194,8 @@ final class GroupResetOffsets extends SingleGroupCommand {
                             "to", move.toOffset()))
                     .toList();
 
-            print(Json.object("group", group, "executed", execute, "kept", backup, "offsets", offsets));
+            print(Json.object(
+                    "group", group, "executed", execute, "kept", backup, "readAs", meaning, "offsets", offsets));
             return;
         }
         var table = new Table("TOPIC", "PARTITION", "FROM", "TO");
@@ -202,6 +204,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
         }
         print(table);
         out().flush();
+        if (to != null) note("--to %s is %s".formatted(to, meaning));
         if (!execute) note("nothing was changed; add --execute to apply this");
         else if (backup == null) note("nothing was changed: the group already has these offsets");
         else noteWithCommand("changed the offsets of %s\n  %s".formatted(group, OffsetBackups.undoHint(group)));

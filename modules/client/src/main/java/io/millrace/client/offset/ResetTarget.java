@@ -1,5 +1,6 @@
 package io.millrace.client.offset;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -7,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,25 @@ public sealed interface ResetTarget {
     /// Whether the text is meant to count from the committed offsets, even if it is not valid.
     static boolean isShift(String text) {
         return text.startsWith("committed");
+    }
+
+    /// Says how the target was read, since plain numbers differ between the command line and the REST API.
+    ///
+    /// @param isolation with which the ends of the partitions are looked up
+    default String meaning(IsolationLevel isolation) {
+        boolean isStable = isolation == IsolationLevel.READ_COMMITTED;
+        var end = isStable ? "the end, before open transactions" : "the end, after open transactions";
+        return switch (this) {
+            case ToPosition(TopicPosition.Earliest()) -> "the first record";
+            case ToPosition(TopicPosition.Latest()) -> end;
+            case ToPosition(TopicPosition.At(long offset)) -> "offset " + offset;
+            case ToPosition(TopicPosition.Last(long count)) -> count + " before " + end;
+            case ToPosition(TopicPosition.Since(long timeMs)) ->
+                "the first record since " + Instant.ofEpochMilli(timeMs);
+            case Shift(long records) ->
+                Math.abs(records) + (records < 0 ? " before" : " after") + " the committed offset";
+            case Restore _ -> "the saved offsets";
+        };
     }
 
     /// The time for which the caller of [#plan] has to look up offsets; empty if the target is not a time.

@@ -55,6 +55,7 @@ public final class OffsetReset {
                     .field("group_id", group)
                     .field("topic", wanted.topic())
                     .field("dry_run", wanted.isPreview())
+                    .field("read_as", target.meaning(isolation(wanted.to())))
                     .startArray("moves");
             for (var move : moves)
                 out.startObject()
