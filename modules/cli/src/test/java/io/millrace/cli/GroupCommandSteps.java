@@ -60,6 +60,11 @@ public final class GroupCommandSteps {
         var dry = operator.run("group", "reset-offsets", group, "--to", "earliest")
                 .exits(ExitCode.OK);
         assertTrue(dry.err().contains("--execute"), dry.err());
+        for (var change :
+                List.of("delete %s", "delete-offsets %s --topic " + topic, "reset-offsets %s --to 1 --execute")) {
+            var words = ("group " + change.formatted(group) + " --dry-run").split(" ", -1);
+            assertTrue(operator.run(words).exits(ExitCode.OK).out().startsWith("would "), change);
+        }
         assertEquals(0L, described(group).get("totalLag"));
         operator.run(
                         "group",

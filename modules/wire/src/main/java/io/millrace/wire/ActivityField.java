@@ -12,7 +12,10 @@ public enum ActivityField {
     CLIENTS(20_040),
 
     /// The same question, about one topic or group. `ConditionsCodec` encodes the answer.
-    CONDITIONS(20_041);
+    CONDITIONS(20_041),
+
+    /// The same question, about where clients have begun to read. `ClientCodec` encodes the answer.
+    READERS(20_042);
 
     /// Far above the tags that Kafka assigns.
     private final int tag;

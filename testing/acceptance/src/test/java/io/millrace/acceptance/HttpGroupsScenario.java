@@ -2,6 +2,7 @@ package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.millrace.cli.CliRun;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +58,13 @@ class HttpGroupsScenario {
             assertEquals(0, finished.at("/lag").asInt(-1));
             api.expect(200, "POST", path + "/offsets/reset", toStart);
             assertEquals(5, api.get(path + "/offsets").at("/offsets/0/lag").asInt());
+            api.expect(200, "DELETE", path + "?dry_run=true", "");
+            api.expect(200, "DELETE", path + "/offsets?dry_run=true", "");
+            api.expect(400, "DELETE", path + "?dry_run=1", "");
+            api.expect(200, "POST", path + "/offsets/reset?dry_run=true", toStart.replace("earliest", "latest"));
+            CliRun.of("topic", "delete-records", topic, "--before", "3", "--yes", "--bootstrap", broker.bootstrap())
+                    .exits(0);
+            assertEquals(2, api.get(path + "/offsets").at("/offsets/0/lag").asInt());
             api.expect(400, "DELETE", path + "/offsets?topic=" + topic + "&partition=0", "");
             api.expect(200, "DELETE", path + "/offsets?topic=" + topic, "");
             assertEquals(0, api.get(path + "/offsets").at("/offsets").size());

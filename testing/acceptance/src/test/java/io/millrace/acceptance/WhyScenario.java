@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Stages each cause that `millrace why` names with real clients, and runs the command that it suggests.
@@ -136,6 +138,47 @@ class WhyScenario {
         Await.until(
                 "the lag is known",
                 () -> why.why(GROUPS + name).out().matches("(?s).*has no members.*is 5 records behind.*"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"latest, 0, is not behind", "earliest, 5, is 5 records behind"})
+    void withoutACommitTheLagCountsFromWhereTheMemberHasBegun(String reset, int lag, String status) {
+        var name = "begun-" + reset;
+        fill(name, 5, _ -> "k");
+        try (var member = broker.consumer(
+                "",
+                "group.id=" + name,
+                "client.id=" + name,
+                "group.protocol=classic",
+                "auto.offset.reset=" + reset,
+                "enable.auto.commit=false")) {
+            member.subscribe(List.of(name + ".in"));
+            whilePolling(member, () -> {
+                Await.until(status, () -> why.why(GROUPS + name).out().contains(status));
+                assertEquals(
+                        lag,
+                        broker.api
+                                .get(GROUPS + name + "/offsets")
+                                .at("/uncommitted/0/lag")
+                                .asInt(-1));
+                assertTrue(broker.run("group describe " + name + " --json").contains("\"totalLag\":" + lag));
+                var group = broker.api.get(GROUPS + name);
+                assertEquals(group.at("/members/0/member_id"), group.at("/leader"));
+                assertEquals("127.0.0.1", group.at("/members/0/host").asText());
+                assertEquals("range", group.at("/protocol").asText());
+                assertTrue(group.at("/generation").asInt() > 0);
+            });
+        }
+    }
+
+    /// As librdkafka does, the client asks for the coordinator and the topic, and does not join.
+    @Test
+    void aConsumerThatCannotJoinHasMistypedItsTopic() {
+        try (var client = broker.consumer("", "group.id=typo", "client.id=typo", "allow.auto.create.topics=false")) {
+            client.committed(Set.of(new TopicPartition("odrers", 0)));
+            client.partitionsFor("odrers");
+            why.expect(GROUPS + "typo", "missing_topic", "odrers");
+        }
     }
 
     @Test

@@ -59,6 +59,7 @@ public final class ActivityHandler implements ApiHandler<DescribeClusterRequestD
         if (query.topics().size() > ClientQuery.MAX_TOPICS) return refuse(context, "the query has too many topics");
         Promise<byte[]> answer = switch (field) {
             case CLIENTS -> clients.answer(context, query).map(ClientCodec::encode);
+            case READERS -> clients.readers(context, query).map(ClientCodec::encodeReaders);
             case CONDITIONS -> conditions.answer(context, query).map(ConditionsCodec::encode);
         };
         return answer.map(bytes -> field.add(bytes, new DescribeClusterResponseData()));

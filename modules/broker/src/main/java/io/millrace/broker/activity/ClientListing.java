@@ -10,12 +10,14 @@ import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
+import io.millrace.model.activity.ReaderReport;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,6 +70,34 @@ public final class ClientListing {
                     matching.size() <= MAX_CLIENTS && answers.stream().allMatch(ClientQuery.Answer::isComplete);
             return new ClientQuery.Answer(clients.limit(MAX_CLIENTS).toList(), isComplete, hasAllUsers);
         });
+    }
+
+    /// The clients that have looked for the group of the query, or fetch from its topics.
+    Promise<List<ReaderReport>> readers(RequestContext context, ClientQuery query) {
+        var access = context.access();
+        boolean hasAllUsers = access.allowsInCluster(Operation.DESCRIBE);
+        var principal = context.principal().toString();
+        var group = access.allowsForGroup(Operation.DESCRIBE, query.group()) ? query.group() : "";
+        var topics = query.topics().stream()
+                .filter(name -> access.allowsForTopic(Operation.DESCRIBE, name))
+                .flatMap(name -> context.image().readableTopic(name).stream())
+                .toList();
+        Function<Shard, List<ReaderReport>> ofLoop =
+                owner -> recorder.table(owner).all(node.clock().monotonicNs()).stream()
+                        .filter(client ->
+                                hasAllUsers || client.identity().principal().equals(principal))
+                        .flatMap(client -> client.reportReading(group, topics).stream())
+                        .toList();
+        var parts = shards.all().stream()
+                .map(shard -> shards.call(
+                        shard,
+                        context.shard(),
+                        owner -> Promise.completed(ofLoop.apply(owner)),
+                        List::<ReaderReport>of))
+                .toList();
+        return Promise.allOf(parts)
+                .map(all ->
+                        all.stream().flatMap(List::stream).limit(MAX_CLIENTS).toList());
     }
 
     private ClientQuery.Answer ofLoop(Shard shard, String principal, boolean hasAllUsers) {

@@ -1,12 +1,15 @@
 package io.millrace.broker.activity;
 
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
+import io.millrace.request.activity.ClientActivity;
 import io.millrace.request.activity.ClientTable;
 import java.util.Objects;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -58,7 +61,21 @@ public final class ClientRecorder {
         else if (request instanceof OffsetCommitRequestData commit)
             state.client().onCommit(hashOfOffsets(commit), nowNs);
         else if (request instanceof TxnOffsetCommitRequestData) client.onCommit(nowNs);
+        if (request instanceof FetchRequestData fetch) recordOffsets(context.image(), fetch, client);
         return new RecordedRequest(context, client, groupOf(request));
+    }
+
+    private static void recordOffsets(ClusterImage image, FetchRequestData fetch, ClientActivity client) {
+        for (var topic : fetch.topics()) {
+            var id = topic.topicId();
+            if (id.equals(Uuid.ZERO_UUID)) {
+                var named = image.readableTopic(topic.topic());
+                if (named.isEmpty()) continue;
+                id = named.get().id();
+            }
+            for (var partition : topic.partitions())
+                client.onFetchFrom(id, partition.partition(), partition.fetchOffset());
+        }
     }
 
     ClientTable table(Shard shard) {

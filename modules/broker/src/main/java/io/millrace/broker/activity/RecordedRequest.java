@@ -42,6 +42,7 @@ public final class RecordedRequest {
         // tools look for the coordinators of groups too
         boolean takesPart = !group.isEmpty() && !(response instanceof FindCoordinatorResponseData);
         if (takesPart && !errors.contains(Errors.GROUP_AUTHORIZATION_FAILED)) client.onGroupUsed(group);
+        if (!takesPart && !group.isEmpty()) client.onGroupSought(group);
         var quotas = context.quotas();
         if (quotas == null) return;
         var quota = quotas.exceeded();

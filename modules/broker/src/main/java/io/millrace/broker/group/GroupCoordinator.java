@@ -75,7 +75,14 @@ public final class GroupCoordinator
         this.lagMonitors = new PerShard<>(
                 shards,
                 shard -> new GroupLagMonitor(
-                        shards, shard, fileTasks, partitionEnds(), context.clock(), context.metrics(), measuredOnNode));
+                        shards,
+                        shard,
+                        fileTasks,
+                        partitionStarts(),
+                        partitionEnds(),
+                        context.clock(),
+                        context.metrics(),
+                        measuredOnNode));
         this.shareGroups = new PerShard<>(shards, shard -> new ShareGroupProgress(shareStates, shard));
         for (var shard : shards.all()) shard.loop().execute(() -> scheduleLagMeasurement(shard));
         this.consumerRetention =

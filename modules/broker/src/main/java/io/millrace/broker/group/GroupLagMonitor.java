@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 /// The lag in seconds is the age of the oldest batch that the group has not committed, by the batch's newest
 /// timestamp; 0 if there is none. A file thread looks the timestamp up, once per batch and group.
 ///
-/// The leaders of partitions without a replica on this node are asked for the end. For these partitions the lag in
-/// seconds is 0, and deleted records count.
+/// The leaders of partitions without a replica on this node are asked for their bounds. For these partitions the
+/// lag in seconds is 0.
 ///
 /// # Limits
 ///
@@ -70,6 +70,7 @@ final class GroupLagMonitor {
     private final Shards shards;
     private final Shard shard;
     private final FileTaskRunner fileTasks;
+    private final PartitionEnds starts;
     private final PartitionEnds ends;
     private final Clock clock;
     private final Metrics metrics;
@@ -87,12 +88,14 @@ final class GroupLagMonitor {
     private long skipped;
     private boolean hasWarned;
 
+    /// @param starts         the first offsets of partitions on other nodes
     /// @param ends           the ends of partitions on other nodes
     /// @param measuredOnNode how many offsets have gauges; shared by all loops
     GroupLagMonitor(
             Shards shards,
             Shard shard,
             FileTaskRunner fileTasks,
+            PartitionEnds starts,
             PartitionEnds ends,
             Clock clock,
             Metrics metrics,
@@ -100,6 +103,7 @@ final class GroupLagMonitor {
         this.shards = shards;
         this.shard = shard;
         this.fileTasks = fileTasks;
+        this.starts = starts;
         this.ends = ends;
         this.clock = clock;
         this.metrics = metrics;
@@ -180,19 +184,19 @@ final class GroupLagMonitor {
                 elsewhere.put(lag, new PartitionId(lag.topicId(), lag.partition()));
         });
         if (elsewhere.isEmpty()) return Promise.completed(onThisNode);
-        return ends.find(shard, new LinkedHashSet<>(elsewhere.values())).map(found -> {
-            var all = new LinkedHashMap<>(onThisNode);
-            elsewhere.forEach((lag, id) -> {
-                var end = found.get(id);
-                long first = lag.committedOffset();
-                all.put(
-                        lag,
-                        end == null || end.code() != Errors.NONE
-                                ? lag.measurement() // until the leader answers
-                                : new Measurement(first, Math.max(0, end.offset() - first - lag.finished())));
-            });
-            return all;
-        });
+        var ids = new LinkedHashSet<>(elsewhere.values());
+        return Promise.allOf(List.of(starts.find(shard, ids), ends.find(shard, ids)))
+                .map(found -> {
+                    var all = new LinkedHashMap<>(onThisNode);
+                    elsewhere.forEach((lag, id) -> {
+                        var start = found.getFirst().get(id);
+                        var end = found.getLast().get(id);
+                        if (start != null && end != null && start.code() == Errors.NONE && end.code() == Errors.NONE)
+                            all.put(lag, lag.measure(start.offset(), end.offset()));
+                        else all.put(lag, lag.measurement()); // until the leader answers
+                    });
+                    return all;
+                });
     }
 
     /// Runs on the loop of the partitions.
@@ -204,8 +208,7 @@ final class GroupLagMonitor {
     private static Measurement measureLag(Shard owner, PartitionLag lag) {
         var partition = owner.partitionIfOpen(lag.topicId(), lag.partition());
         if (partition == null) return Measurement.NO_LAG;
-        long first = Math.max(lag.committedOffset(), partition.logStartOffset());
-        return new Measurement(first, Math.max(0, partition.highWatermark() - first - lag.finished()));
+        return lag.measure(partition.logStartOffset(), partition.highWatermark());
     }
 
     private void updateTimestamps() {

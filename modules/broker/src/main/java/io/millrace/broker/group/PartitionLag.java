@@ -1,5 +1,6 @@
 package io.millrace.broker.group;
 
+import io.millrace.model.ConsumerLag;
 import io.millrace.model.metrics.Metrics;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
@@ -73,14 +74,11 @@ final class PartitionLag {
         return key.partition();
     }
 
-    /// The offset that the group has committed.
-    long committedOffset() {
-        return committedOffset;
-    }
-
-    /// The number of records after the committed offset that a share group has finished.
-    int finished() {
-        return finished;
+    /// The lag in a partition with these bounds.
+    Measurement measure(long logStart, long highWatermark) {
+        long unfinished = highWatermark - committedOffset - finished;
+        return new Measurement(
+                Math.max(committedOffset, logStart), ConsumerLag.ofUnfinished(unfinished, logStart, highWatermark));
     }
 
     Measurement measurement() {

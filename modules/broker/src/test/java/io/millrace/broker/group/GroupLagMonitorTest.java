@@ -54,6 +54,8 @@ class GroupLagMonitorTest {
     /// The end of each partition that has no replica on this node.
     private PartitionEnds.End endElsewhere = PartitionEnds.End.unknown(Errors.LEADER_NOT_AVAILABLE);
 
+    private PartitionEnds.End startElsewhere = new PartitionEnds.End(Errors.NONE, 0);
+
     /// How many records after its offset each group has finished.
     private int finished;
 
@@ -67,6 +69,8 @@ class GroupLagMonitorTest {
                 fixture.shards,
                 fixture.shard(0),
                 FileTaskRunner.of(fixture.shardContext),
+                (_, partitions) ->
+                        Promise.completed(partitions.stream().collect(Collectors.toMap(id -> id, _ -> startElsewhere))),
                 (_, partitions) ->
                         Promise.completed(partitions.stream().collect(Collectors.toMap(id -> id, _ -> endElsewhere))),
                 fixture.clock,
@@ -143,6 +147,10 @@ class GroupLagMonitorTest {
         endElsewhere = PartitionEnds.End.unknown(Errors.LEADER_NOT_AVAILABLE);
         runRound();
         assertEquals(7, records("g", 0), "the last lag that is known");
+        startElsewhere = new PartitionEnds.End(Errors.NONE, 8);
+        endElsewhere = new PartitionEnds.End(Errors.NONE, 10);
+        runRound();
+        assertEquals(2, records("g", 0), "deleted records do not count");
     }
 
     /// Members of a share group finish records in any order.

@@ -53,7 +53,10 @@ public final class NodeSurvey {
             var code = Errors.forCode(response.errorCode());
             if (code != Errors.NONE)
                 throw ClientException.refused(code, Optional.ofNullable(response.errorMessage()), "node " + node);
-            field.find(response).ifPresentOrElse(answers::add, () -> olderNodes.add(node));
+            var answer = field.find(response);
+            answer.ifPresent(answers::add);
+            // a release without READERS may still report all its clients
+            if (answer.isEmpty() && field != ActivityField.READERS) olderNodes.add(node);
         }
         return answers;
     }

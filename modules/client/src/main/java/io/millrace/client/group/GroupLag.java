@@ -1,12 +1,16 @@
 package io.millrace.client.group;
 
 import io.millrace.client.RequestSender;
+import io.millrace.client.activity.NodeSurvey;
 import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.offset.OffsetBounds;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionOffsets;
+import io.millrace.model.ConsumerLag;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -19,12 +23,14 @@ import org.jspecify.annotations.Nullable;
 
 /// How far a group is behind in one partition. What is not known is null.
 ///
+/// @param position  the committed offset; without it, see [StartPositions]
 /// @param end       the high watermark
 /// @param stableEnd where `read_committed` consumers stop while a transaction is open
-/// @param records   the lag; unknown without a committed offset
+/// @param records   the lag, as [ConsumerLag] defines it
 public record GroupLag(
         TopicPartition partition,
         @Nullable OffsetAndMetadata committed,
+        @Nullable Long position,
         @Nullable Long start,
         @Nullable Long end,
         @Nullable Long stableEnd,
@@ -42,15 +48,30 @@ public record GroupLag(
         var stableEnds = new PartitionOffsets(kafka, IsolationLevel.READ_COMMITTED)
                 .findReachable(starts.keySet(), OffsetLookup.LATEST);
         var ends = new PartitionOffsets(kafka).findReachable(starts.keySet(), OffsetLookup.LATEST);
+        var uncommitted = new HashSet<>(ends.keySet());
+        uncommitted.removeAll(offsets.committed().keySet());
+        var positions = new HashMap<TopicPartition, Long>();
+        if (!uncommitted.isEmpty() && !offsets.isShared())
+            positions.putAll(StartPositions.find(new NodeSurvey(kafka), members, uncommitted));
+        offsets.committed().forEach((partition, committed) -> positions.put(partition, committed.offset()));
+        var bounds = new OffsetBounds(starts, ends);
         var lags = new ArrayList<GroupLag>();
         for (var each : partitions) {
-            var committed = offsets.committed().get(each);
-            var records = offsets.isShared() || committed == null
-                    ? offsets.unfinished().get(each)
-                    : new OffsetBounds(starts, ends)
-                            .lag(each, committed.offset())
-                            .orElse(null);
-            lags.add(new GroupLag(each, committed, starts.get(each), ends.get(each), stableEnds.get(each), records));
+            var position = positions.get(each);
+            var unfinished = offsets.unfinished().get(each);
+            Long records = null;
+            if (unfinished != null && ends.containsKey(each))
+                records = ConsumerLag.ofUnfinished(unfinished, bounds.startOffset(each), bounds.endOffset(each));
+            else if (position != null && !offsets.isShared())
+                records = bounds.lag(each, position).orElse(null);
+            lags.add(new GroupLag(
+                    each,
+                    offsets.committed().get(each),
+                    position,
+                    starts.get(each),
+                    ends.get(each),
+                    stableEnds.get(each),
+                    records));
         }
         return lags;
     }
@@ -62,10 +83,6 @@ public record GroupLag(
 
     /// Whether the next record is in an open transaction, so that `read_committed` consumers wait.
     public boolean isBlockedByTransaction() {
-        return committed != null
-                && end != null
-                && stableEnd != null
-                && stableEnd < end
-                && committed.offset() == stableEnd;
+        return position != null && end != null && stableEnd != null && stableEnd < end && position.equals(stableEnd);
     }
 }

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.Errors;
 
 /// The offsets of a group of any kind, and the plans that change them.
 ///
@@ -36,8 +37,16 @@ public record GroupOffsets(
 
     /// Asks the coordinator. A group that does not exist has no offsets.
     public static GroupOffsets read(RequestSender kafka, String group) throws IOException, InterruptedException {
-        var shareGroup = new ShareGroupRequests(kafka, new CoordinatorRequests(group));
-        return read(kafka, group, shareGroup.describe().isPresent());
+        boolean isShared;
+        try {
+            isShared = new ShareGroupRequests(kafka, new CoordinatorRequests(group))
+                    .describe()
+                    .isPresent();
+        } catch (ClientException e) {
+            if (!e.is(Errors.TOPIC_AUTHORIZATION_FAILED)) throw e;
+            isShared = true; // its members read a topic that is hidden from the user
+        }
+        return read(kafka, group, isShared);
     }
 
     /// The same for a group whose kind is known.

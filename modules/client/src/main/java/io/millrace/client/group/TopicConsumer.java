@@ -1,6 +1,7 @@
 package io.millrace.client.group;
 
 import io.millrace.client.KafkaSession;
+import io.millrace.client.group.GroupDescription.Member;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +10,7 @@ import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 /// A group that reads a topic, or has offsets in it.
 ///
 /// @param members    how many read the topic now
-/// @param lag        in the partitions where the group has offsets; empty without any, or if a leader does not respond
+/// @param lag        where the group has offsets or members; empty without any, or if a leader does not respond
 /// @param lagSeconds the age of the oldest message that the group has not read; empty if it is not known
 public record TopicConsumer(ListedGroup group, long members, Optional<Long> lag, Optional<Long> lagSeconds) {
 
@@ -18,19 +19,16 @@ public record TopicConsumer(ListedGroup group, long members, Optional<Long> lag,
             throws IOException, InterruptedException {
         var offsets =
                 GroupOffsets.read(kafka, group.groupId(), group.groupType().equalsIgnoreCase("share"));
-        var lags = GroupLag.read(kafka, offsets, List.of(), topic::equals);
-        long members = countMembers(kafka, group, topic);
+        var all = group.groupState().equals("Empty")
+                ? List.<Member>of()
+                : GroupDescription.of(kafka, group.groupId()).members();
+        var lags = GroupLag.read(kafka, offsets, offsets.isShared() ? List.of() : all, topic::equals);
+        long members = all.stream()
+                .filter(member -> member.partitions().containsKey(topic))
+                .count();
         if (lags.isEmpty() && members == 0) return Optional.empty();
         var lag = GroupLag.total(lags).filter(_ -> lags.stream().allMatch(each -> each.records() != null));
         var seconds = UnreadMessages.agesSeconds(kafka, lags).values().stream().max(Long::compare);
         return Optional.of(new TopicConsumer(group, members, lag, seconds));
-    }
-
-    private static long countMembers(KafkaSession kafka, ListedGroup group, String topic)
-            throws IOException, InterruptedException {
-        if (group.groupState().equals("Empty")) return 0;
-        return GroupDescription.of(kafka, group.groupId()).members().stream()
-                .filter(member -> member.partitions().containsKey(topic))
-                .count();
     }
 }

@@ -24,13 +24,14 @@ public final class UnreadMessages {
         var ages = new HashMap<TopicPartition, Long>();
         var fetches = new HashMap<String, Integer>();
         for (var lag : lags) {
-            if (lag.committed() == null || lag.start() == null || lag.records() == null) continue;
+            if (lag.position() == null || lag.start() == null || lag.records() == null) continue;
             var partition = lag.partition();
             if (lag.records() == 0) ages.put(partition, 0L);
             if (lag.records() == 0 || fetches.merge(partition.topic(), 1, Integer::sum) > MAX_PARTITIONS) continue;
+            // a reader of committed messages would wait there
+            if (lag.stableEnd() != null && lag.position() >= lag.stableEnd()) continue;
             var reader = new TopicReader(partition.topic(), true);
-            reader.seek(
-                    partition.partition(), Math.max(lag.start(), lag.committed().offset()));
+            reader.seek(partition.partition(), Math.max(lag.start(), lag.position()));
             try {
                 for (var message : reader.read(kafka, 1))
                     ages.put(partition, Math.max(0, (System.currentTimeMillis() - message.timestamp()) / 1000));

@@ -1,5 +1,6 @@
 package io.millrace.client.offset;
 
+import io.millrace.model.ConsumerLag;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,6 @@ public record OffsetBounds(Map<TopicPartition, Long> startOffsets, Map<TopicPart
     /// before the start are deleted, and do not count.
     public Optional<Long> lag(TopicPartition partition, long committedOffset) {
         if (!startOffsets.containsKey(partition) || !endOffsets.containsKey(partition)) return Optional.empty();
-        return Optional.of(endOffset(partition) - clamp(partition, committedOffset));
+        return Optional.of(ConsumerLag.fromPosition(committedOffset, startOffset(partition), endOffset(partition)));
     }
 }

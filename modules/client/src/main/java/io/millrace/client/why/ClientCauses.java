@@ -98,6 +98,22 @@ final class ClientCauses {
         return causes;
     }
 
+    /// The topics that a consumer of the group has not found. A request for metadata names no group, so there are
+    /// none if the client also writes, or is in another group.
+    static List<String> unknownTopics(String group, ClientReport client) {
+        var names = client.names();
+        if (isTool(client) || !names.writes().isEmpty() || !Set.of(group).containsAll(names.groups())) return List.of();
+        return client.errors().stream()
+                // a consumer that reads by now may have been restarted with the right name
+                .filter(error -> names.reads().isEmpty() || error.ageMs() <= RECENT_MS)
+                .map(ClientError::kind)
+                .filter(kind -> kind.code() == Errors.UNKNOWN_TOPIC_OR_PARTITION
+                        && kind.api().equals(ApiKeys.METADATA.name))
+                .map(ClientError.Kind::topic)
+                .filter(topic -> !topic.isEmpty())
+                .toList();
+    }
+
     /// @param needed what the client wants to do, although it may have failed already at describing the topic
     private static Optional<Cause> ofError(ClientReport client, ClientError error, Operation needed) {
         if (isLookupOfTool(client, error)) return Optional.empty();

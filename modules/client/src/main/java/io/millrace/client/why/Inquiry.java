@@ -2,7 +2,6 @@ package io.millrace.client.why;
 
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
-import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.activity.ClientList;
 import io.millrace.client.activity.NodeSurvey;
@@ -10,15 +9,20 @@ import io.millrace.client.cluster.TransactionList;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.group.ShareGroupRequests.Progress;
+import io.millrace.client.group.StartPositions;
+import io.millrace.client.offset.OffsetBounds;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.read.CommittedRecords;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
+import io.millrace.metadata.activity.ClientCodec;
 import io.millrace.metadata.activity.ConditionsCodec;
+import io.millrace.model.ConsumerLag;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.Conditions;
 import io.millrace.model.activity.GroupEvent;
+import io.millrace.model.activity.ReaderReport;
 import io.millrace.wire.ActivityField;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,7 +37,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -114,13 +120,14 @@ public final class Inquiry {
         var query = new ClientQuery("", List.of(), group);
         var clients = clients(query);
         causes.addAll(ClientCauses.ofReaders(group, clients));
+        var unknownTopics = unknownTopics(query);
         GroupDescription description;
         try {
             description = GroupDescription.of(kafka, group);
         } catch (ClientException e) {
-            if (e.failure() instanceof Failure.Refused(var code, var _)
-                    && code == Errors.GROUP_ID_NOT_FOUND
-                    && !causes.isEmpty()) return "does not exist, because no client could join it";
+            if (e.is(Errors.GROUP_ID_NOT_FOUND)) findMissingTopics(unknownTopics);
+            if (e.is(Errors.GROUP_ID_NOT_FOUND) && !causes.isEmpty())
+                return "does not exist, because no client could join it";
             if (!e.failure().isTemporary()) throw e;
             causes.add(new Cause(
                     Cause.Kind.NO_LEADER,
@@ -146,17 +153,32 @@ public final class Inquiry {
             causes.addAll(ClientCauses.ofOutsiders(topics, clients(new ClientQuery("", topics, group))));
         }
         if (causes.isEmpty()) causes.addAll(members.findSlowness());
-        findMissingTopics(description);
+        unknownTopics.addAll(description.subscribedTopics());
+        for (var member : description.members())
+            unknownTopics.removeAll(member.partitions().keySet());
+        findMissingTopics(unknownTopics);
         long lag = backlogs.stream().mapToLong(Backlog::lag).sum();
         if (lag == 0) return causes.isEmpty() && !backlogs.isEmpty() ? "is not behind" : "has no known lag";
         return (causes.isEmpty() ? "keeps up, with %s to read" : "is %s behind")
                 .formatted(Phrases.count(lag, "record"));
     }
 
-    private void findMissingTopics(GroupDescription description) throws IOException, InterruptedException {
-        var unassigned = new TreeSet<>(description.subscribedTopics());
-        for (var member : description.members())
-            unassigned.removeAll(member.partitions().keySet());
+    /// The topics for which the clients of a group have asked in vain. librdkafka leaves them out of its
+    /// subscription, and does not join if no topic remains.
+    private Set<String> unknownTopics(ClientQuery ofGroup) throws IOException, InterruptedException {
+        var seekers = nodes.askAll(ActivityField.READERS, ofGroup).stream()
+                .flatMap(answer -> ClientCodec.decodeReaders(answer).stream())
+                .filter(ReaderReport::seeksGroup)
+                .map(ReaderReport::identity)
+                .collect(Collectors.toSet());
+        var topics = new TreeSet<String>();
+        for (var client :
+                ClientList.of(nodes, ClientQuery.of("", "")).connected().clients())
+            if (seekers.contains(client.identity())) topics.addAll(ClientCauses.unknownTopics(ofGroup.group(), client));
+        return topics;
+    }
+
+    private void findMissingTopics(Set<String> unassigned) throws IOException, InterruptedException {
         for (var topic : unassigned) {
             if (isLate()) {
                 gaps.add("There was no time to check that all topics of the group exist.");
@@ -195,7 +217,7 @@ public final class Inquiry {
                                     .put(partition, new Progress(offset, Optional.empty()))));
         }
         for (var topic : MemberCauses.topicsRead(group, description, clients)) progress.putIfAbsent(topic, Map.of());
-        long patienceMs = MemberCauses.patienceMs(description);
+
         var backlogs = new ArrayList<Backlog>();
         for (var each : progress.entrySet()) {
             if (isLate()) {
@@ -204,29 +226,39 @@ public final class Inquiry {
             }
             var topic = TopicMetadata.find(kafka, each.getKey(), false);
             if (topic.errorCode() == Errors.NONE.code())
-                backlogs.addAll(backlogs(new TopicProbe(kafka, nodes, topic), each.getValue(), patienceMs));
+                backlogs.addAll(backlogs(new TopicProbe(kafka, nodes, topic), each.getValue(), description));
             else gaps.add("The group has topics that you may not describe, or that are deleted.");
         }
         return backlogs;
     }
 
-    /// Also finds the causes in the topic. Without a committed offset, the whole partition counts as unread.
-    private List<Backlog> backlogs(TopicProbe probe, Map<Integer, Progress> progress, long patienceMs)
+    /// Also finds the causes in the topic. Without a committed offset, the lag counts from where the member
+    /// has begun, or from the first record.
+    private List<Backlog> backlogs(TopicProbe probe, Map<Integer, Progress> progress, GroupDescription description)
             throws IOException, InterruptedException {
         var ends = probe.offsets(OffsetLookup.LATEST);
         var stableEnds = probe.stableEnds();
         var starts = probe.offsets(OffsetLookup.EARLIEST);
-        var fresh = probe.offsets(nowMs - patienceMs);
+        var fresh = probe.offsets(nowMs - MemberCauses.patienceMs(description));
         var lastHour = probe.offsets(nowMs - Duration.ofHours(1).toMillis());
+        var topic = probe.topic().name();
+        var uncommitted = OffsetBounds.inTopic(topic, ends).keySet();
+        uncommitted.removeIf(each -> description.isShared() || progress.containsKey(each.partition()));
+        var begun = StartPositions.find(nodes, description.members(), uncommitted);
         var backlogs = new ArrayList<Backlog>();
         for (var each : ends.entrySet()) {
             int partition = each.getKey();
             long end = each.getValue();
             var known = Optional.ofNullable(progress.get(partition));
-            long position = Math.max(
-                    starts.getOrDefault(partition, 0L),
-                    known.map(found -> found.offset().offset()).orElse(0L));
-            long lag = Math.max(0, known.flatMap(Progress::lag).orElse(end - position));
+            long start = starts.getOrDefault(partition, 0L);
+            long first = begun.getOrDefault(new TopicPartition(topic, partition), 0L);
+            if (first > start)
+                gaps.add(
+                        "The group has begun %s after its first record, as with auto.offset.reset=latest. Older records are no lag."
+                                .formatted(topic));
+            long position =
+                    Math.max(start, known.map(found -> found.offset().offset()).orElse(first));
+            long lag = ConsumerLag.ofUnfinished(known.flatMap(Progress::lag).orElse(end - position), start, end);
             if (lag > 0 && lag <= MAX_MARKER_LAG && hasOnlyMarkers(probe, partition, position, end)) lag = 0;
             // a group that is beyond an open transaction reads uncommitted records
             if (position > stableEnds.getOrDefault(partition, end)) stableEnds.remove(partition);

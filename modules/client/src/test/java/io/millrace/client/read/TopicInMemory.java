@@ -23,6 +23,8 @@ import java.util.TreeMap;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
@@ -151,6 +153,9 @@ public final class TopicInMemory extends TestSession {
                             case FindCoordinatorRequestData _ ->
                                 new FindCoordinatorResponseData()
                                         .setCoordinators(List.of(new Coordinator().setNodeId(0)));
+                            case ConsumerGroupDescribeRequestData _ ->
+                                new ConsumerGroupDescribeResponseData()
+                                        .setGroups(List.of(new ConsumerGroupDescribeResponseData.DescribedGroup()));
                             case OffsetFetchRequestData _ -> committedOffsets();
                             default ->
                                 throw new IllegalArgumentException(call.api().toString());

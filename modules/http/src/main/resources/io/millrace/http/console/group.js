@@ -29,7 +29,7 @@ export async function show(container, {parts, signal, fail}) {
       {name: 'Topic', sort: offset => offset.topic, cell: offset => h('a', {href: link(offset.topic)}, offset.topic)},
       {name: 'Partition', number: true, sort: offset => offset.partition, cell: offset => offset.partition},
       {name: 'Next to read', number: true, wide: true, sort: offset => offset.offset, cell: offset => count(offset.offset)},
-      {name: 'End', number: true, wide: true, sort: offset => offset.end_offset, cell: offset => count(offset.end_offset)},
+      {name: 'End', number: true, wide: true, sort: offset => offset.high_watermark, cell: offset => count(offset.high_watermark)},
       {name: 'Lag', number: true, sort: offset => offset.lag, cell: offset => count(offset.lag)},
       {name: 'Behind', number: true, sort: offset => offset.lag_seconds, cell: offset => duration(offset.lag_seconds)},
       {name: 'Member', wide: true, sort: offset => reader(offset)?.client_id ?? '', cell: offset => reader(offset)?.client_id ?? '–'},
@@ -50,7 +50,7 @@ export async function show(container, {parts, signal, fail}) {
       get(path`consumer-groups/${name}`, {}, signal), get(path`consumer-groups/${name}/offsets`, {}, signal)]);
     isQueue = group.type === 'share';
     members = group.members;
-    offsets = committed.offsets;
+    offsets = [...committed.offsets, ...committed.uncommitted];
     const lag = total(offsets);
     replace(summary, stateBadge(group.state), ' ', [
       plural(members.length, 'member'), lag.records === null ? 'lag unknown' : `${plural(lag.records, 'message')} behind`, lag.seconds ? duration(lag.seconds) : '',

@@ -37,8 +37,8 @@ export async function show(container, {signal, fail}) {
     update();
     for (const group of shown().slice(0, MAX_MEASURED)) {
       try {
-        const {offsets} = await get(path`consumer-groups/${group.group_id}/offsets`, {}, signal);
-        lags.set(group.group_id, total(offsets));
+        const {offsets, uncommitted} = await get(path`consumer-groups/${group.group_id}/offsets`, {}, signal);
+        lags.set(group.group_id, total([...offsets, ...uncommitted]));
       } catch (error) {
         if (error.name === 'AbortError') return;
         lags.delete(group.group_id); // the group was deleted meanwhile, or has no coordinator now
@@ -64,11 +64,12 @@ export function stateBadge(state) {
 }
 
 /// The lag in all partitions together, and the age of the oldest message that was not read. The lag is null if that of
-/// a partition is unknown, because its leader does not respond.
+/// a partition is unknown, because its leader does not respond, or if the group has no partitions.
 export function total(offsets) {
   const ages = offsets.map(offset => offset.lag_seconds).filter(age => age !== null && age !== undefined);
   return {
-    records: offsets.reduce((sum, offset) => sum === null || offset.lag === null ? null : sum + offset.lag, 0),
+    records: offsets.reduce((sum, offset) => sum === null || offset.lag === null ? null : sum + offset.lag,
+      offsets.length ? 0 : null),
     seconds: ages.length ? Math.max(...ages) : null,
     topics: [...new Set(offsets.map(offset => offset.topic))],
   };

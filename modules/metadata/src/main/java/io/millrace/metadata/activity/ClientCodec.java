@@ -8,9 +8,11 @@ import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
+import io.millrace.model.activity.ReaderReport;
 import io.millrace.model.activity.Throttling;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Encodes [ClientQuery] and its answer. The layout of a version never changes. Decoding throws an
@@ -19,6 +21,7 @@ public final class ClientCodec {
 
     private static final VersionedMessage QUERY = new VersionedMessage("a question about clients", 1);
     private static final VersionedMessage ANSWER = new VersionedMessage("an answer about clients", 1);
+    private static final VersionedMessage READERS = new VersionedMessage("an answer about readers", 1);
     private static final int TYPE = 1;
 
     private ClientCodec() {}
@@ -53,10 +56,38 @@ public final class ClientCodec {
         });
     }
 
-    private static void write(ClientReport client, FieldWriter out) {
-        var who = client.identity();
+    public static byte[] encodeReaders(List<ReaderReport> readers) {
+        var out = new FieldWriter();
+        out.list(readers, reader -> {
+            write(reader.identity(), out);
+            out.flag(reader.seeksGroup());
+            out.map(
+                    new TreeMap<>(reader.firstOffsets()),
+                    out::text,
+                    offsets -> out.map(new TreeMap<>(offsets), index -> out.number(index), out::number));
+        });
+        return READERS.encode(TYPE, out);
+    }
+
+    public static List<ReaderReport> decodeReaders(ByteBuffer bytes) {
+        return READERS.decode(bytes, (type, in) -> {
+            if (type != TYPE) throw READERS.unknownTypeError(type);
+            return in.list(() -> new ReaderReport(
+                    readIdentity(in), in.flag(), in.map(in::text, () -> in.map(in::number, in::longNumber))));
+        });
+    }
+
+    private static ClientIdentity readIdentity(FieldReader in) {
+        return new ClientIdentity(in.text(), in.text(), in.text(), in.text(), in.text());
+    }
+
+    private static void write(ClientIdentity who, FieldWriter out) {
         List.of(who.principal(), who.clientId(), who.address(), who.software(), who.version())
                 .forEach(out::text);
+    }
+
+    private static void write(ClientReport client, FieldWriter out) {
+        write(client.identity(), out);
         var presence = client.presence();
         out.list(presence.nodes(), node -> out.number(node));
         out.number(presence.connections());
@@ -94,7 +125,7 @@ public final class ClientCodec {
 
     private static ClientReport readClient(FieldReader in) {
         return new ClientReport(
-                new ClientIdentity(in.text(), in.text(), in.text(), in.text(), in.text()),
+                readIdentity(in),
                 new ClientReport.Presence(
                         in.list(in::number),
                         in.number(),

@@ -7,16 +7,19 @@ import io.millrace.metadata.quota.QuotaType;
 import io.millrace.model.activity.ClientError;
 import io.millrace.model.activity.ClientIdentity;
 import io.millrace.model.activity.ClientReport;
+import io.millrace.model.activity.ReaderReport;
 import io.millrace.model.activity.Throttling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +57,8 @@ public final class ClientActivity {
     private final SequencedSet<String> groups = new LinkedHashSet<>();
     private final SequencedMap<ClientError.Kind, Occurrences> errors = new LinkedHashMap<>();
 
+    private final SequencedSet<String> soughtGroups = new LinkedHashSet<>();
+    private final FirstOffsets firstOffsets = new FirstOffsets();
     private int connections;
 
     /// The connections that have fetched.
@@ -120,6 +125,29 @@ public final class ClientActivity {
         if (group.length() <= MAX_NAME_CHARS) remember(groups, group, MAX_GROUPS);
     }
 
+    /// The client has asked for the coordinator of a group.
+    public void onGroupSought(String group) {
+        if (group.length() <= MAX_NAME_CHARS) remember(soughtGroups, group, MAX_GROUPS);
+    }
+
+    /// A fetch names this offset.
+    public void onFetchFrom(Uuid topic, int partition, long offset) {
+        firstOffsets.onFetch(topic, partition, offset);
+    }
+
+    /// What the client has to do with a group and its topics; empty if nothing.
+    public Optional<ReaderReport> reportReading(String group, List<Topic> topics) {
+        var offsets = new TreeMap<String, Map<Integer, Long>>();
+        for (var topic : topics) {
+            var firsts = firstOffsets.of(topic.id());
+            if (!firsts.isEmpty()) offsets.put(topic.name(), new TreeMap<>(firsts));
+        }
+        boolean seeksGroup = soughtGroups.contains(group);
+        return seeksGroup || !offsets.isEmpty()
+                ? Optional.of(new ReaderReport(identity, seeksGroup, offsets))
+                : Optional.empty();
+    }
+
     private static <T> void remember(SequencedSet<T> known, T entry, int max) {
         if (known.add(entry) && known.size() > max) known.removeFirst();
     }
@@ -150,6 +178,7 @@ public final class ClientActivity {
 
     void addReaders(int count) {
         readers += count;
+        if (readers == 0) firstOffsets.clear();
     }
 
     boolean isOld(long nowNs) {

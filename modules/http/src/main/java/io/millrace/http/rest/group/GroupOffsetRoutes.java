@@ -5,6 +5,7 @@ import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.FieldNames;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.group.GroupDescription;
+import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.group.GroupLag;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.group.UnreadMessages;
@@ -20,13 +21,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// `/api/v1/consumer-groups/{group}/offsets`: up to where a group has read.
 public final class GroupOffsetRoutes {
@@ -38,32 +39,36 @@ public final class GroupOffsetRoutes {
         var kafka = request.kafka();
         var group = request.parameter("group");
         var offsets = GroupOffsets.read(kafka, group, false);
-        if (offsets.committed().isEmpty()) offsets = GroupOffsets.read(kafka, group, true);
-        var lags = GroupLag.read(kafka, offsets, List.of(), topic -> isSelected(request, topic));
+        if (offsets.committed().isEmpty()) offsets = GroupOffsets.read(kafka, group);
+        var members = offsets.isShared()
+                ? List.<Member>of()
+                : GroupDescription.find(kafka, group)
+                        .map(GroupDescription::members)
+                        .orElse(List.of());
+        var lags = GroupLag.read(kafka, offsets, members, topic -> isSelected(request, topic));
         var ages = UnreadMessages.agesSeconds(kafka, lags);
         var committed = new ArrayList<Object>();
+        var uncommitted = new ArrayList<Object>();
         for (var lag : lags) {
-            if (lag.committed() != null)
-                committed.add(fields(lag.partition(), lag.committed())
-                        .put("end_offset", lag.stableEnd())
-                        .put("lag", lag.records())
-                        .put("lag_seconds", ages.get(lag.partition()))
-                        .values());
+            var row = fields(lag.partition(), lag.committed())
+                    .put("end_offset", lag.stableEnd())
+                    .put("high_watermark", lag.end())
+                    .put("lag", lag.records())
+                    .put("lag_seconds", ages.get(lag.partition()));
+            (lag.committed() == null ? uncommitted : committed).add(row.values());
         }
-        return RestResponse.ofTree(200, Json.object("group_id", group, "offsets", committed));
+        return RestResponse.ofTree(
+                200, Json.object("group_id", group, "offsets", committed, "uncommitted", uncommitted));
     }
 
     private static boolean isSelected(RestRequest request, String topic) {
         return request.option("topic").orElse(topic).equals(topic);
     }
 
-    private static FieldNames.Fields fields(TopicPartition partition, OffsetAndMetadata offset) {
-        return FieldNames.SNAKE_CASE
-                .object()
-                .put("topic", partition.topic())
-                .put("partition", partition.partition())
-                .put("offset", offset.offset())
-                .put("metadata", offset.metadata());
+    private static FieldNames.Fields fields(TopicPartition partition, @Nullable OffsetAndMetadata offset) {
+        var fields =
+                FieldNames.SNAKE_CASE.object().put("topic", partition.topic()).put("partition", partition.partition());
+        return offset == null ? fields : fields.put("offset", offset.offset()).put("metadata", offset.metadata());
     }
 
     /// `POST`: commits offsets. If the group has members, the member that reads a partition over HTTP commits
@@ -163,8 +168,7 @@ public final class GroupOffsetRoutes {
         var deletions =
                 offsets.deletions(each -> isSelected(request, each.topic()) && (only < 0 || only == each.partition()));
         var deleted = deletions.stream()
-                .map(move -> fields(move.partition(), Objects.requireNonNull(move.from()))
-                        .values())
+                .map(move -> fields(move.partition(), move.from()).values())
                 .toList();
         return DryRun.run(request, offsets.plan(deletions), _ -> RestResponse.ofTree(200, Map.of("deleted", deleted)));
     }

@@ -109,6 +109,24 @@ final class GroupOffsetsTest {
         assertEquals(400, problem.status());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "18, the first record since 1970-01-01T00:00:00.018Z",
+        "offset:18, offset 18",
+        "-100, 100 before the committed offset",
+        "latest, 'the end, before open transactions'"
+    })
+    void aResetSaysHowItsPlaceWasRead(String place, String meaning) throws Exception {
+        var body = "{\"topic\": \"orders\", \"to\": \"%s\", \"dry_run\": true}".formatted(place);
+        assertEquals(meaning, call(OffsetReset::handle, body).at("/read_as").asString());
+    }
+
+    @Test
+    void messagesBehindAnOpenTransactionAreLag() throws Exception {
+        topic.withOpenTransaction(0, 30);
+        assertEquals("70", offset().at("/lag").toString());
+    }
+
     @Test
     void aDryRunMayBeInQuotes() throws Exception {
         assertTrue(resetWithDryRun("\"True\"").at("/dry_run").asBoolean());
