@@ -379,7 +379,8 @@ public final class CliScenario {
         var altered = run("topic", "alter", name, "--config", "min.insync.replicas=2", "--json");
         assertTrue(altered.exits(ExitCode.OK).err().contains(said), altered.err());
         assertEquals(
-                "",
+                "warning: if the records of " + name + " have keys, 50% of the keys move to another partition;"
+                        + " their new records can be read before their older records\n",
                 run("topic", "alter", name, "--partitions", "2")
                         .exits(ExitCode.OK)
                         .err());

@@ -74,9 +74,13 @@ class ApiDescriptionTest {
             for (var operation : path.getValue().properties()) {
                 if (operation.getKey().equals("parameters")) continue;
                 var names = new TreeSet<String>();
-                for (var parameter : operation.getValue().path("parameters"))
+                for (var each : operation.getValue().path("parameters")) {
+                    var parameter = each.has("$ref")
+                            ? document.at(each.path("$ref").asString().substring(1))
+                            : each;
                     if (parameter.path("in").asString().equals("query"))
                         names.add(parameter.path("name").asString());
+                }
                 described.put(operation.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey(), names);
             }
         }
