@@ -11,8 +11,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -203,6 +206,29 @@ class ConsoleScenario {
     }
 
     /// As while a partition gets another leader.
+    @Test
+    void aGroupThatHasNeverCommittedIsBehind(BrokerProcess broker) {
+        var topic = TestTopics.create(broker, "blocked", 1);
+        HttpApi.of(broker).expect(201, "POST", "topics/" + topic + "/messages", "[{\"value\":1},{\"value\":2}]");
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                broker.bootstrap(),
+                "group.id",
+                topic,
+                "auto.offset.reset",
+                "earliest",
+                "enable.auto.commit",
+                false);
+        try (var member = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            member.subscribe(List.of(topic));
+            Await.until(
+                    "records arrive", () -> !member.poll(Duration.ofMillis(50)).isEmpty());
+            open(broker, "#/groups/" + topic);
+            browser.awaitText(".summary", "2 messages behind");
+        }
+        browser.awaitText(".summary", "lag unknown");
+    }
+
     @Test
     void unknownOffsetsAreNotTakenForZero(BrokerProcess broker) {
         var topic = TestTopics.create(broker, "console-unknown", 1);
