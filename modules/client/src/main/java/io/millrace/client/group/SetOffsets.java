@@ -8,6 +8,7 @@ import io.millrace.client.plan.Step;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -29,6 +30,13 @@ import org.apache.kafka.common.requests.OffsetCommitResponse;
 /// Sets offsets of a group without members, all in one request. Creates the group if it does not exist.
 public record SetOffsets(String group, boolean isShared, Map<TopicPartition, OffsetAndMetadata> offsets)
         implements Step {
+
+    /// For a share group in one topic.
+    public static SetOffsets ofShareGroup(String group, String topic, Map<Integer, Long> byPartition) {
+        var offsets = new LinkedHashMap<TopicPartition, OffsetAndMetadata>();
+        byPartition.forEach((index, to) -> offsets.put(new TopicPartition(topic, index), new OffsetAndMetadata(to)));
+        return new SetOffsets(group, true, offsets);
+    }
 
     @Override
     public String description() {

@@ -18,10 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
-import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopicCollection;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -92,42 +88,6 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
             if (!partitions.isEmpty()) progress.put(topic.topicName(), partitions);
         }
         return progress;
-    }
-
-    /// The offsets of [#progress].
-    public static Map<String, Map<Integer, Committed>> offsets(Map<String, Map<Integer, Progress>> progress) {
-        var offsets = new TreeMap<String, Map<Integer, Committed>>();
-        progress.forEach((topic, partitions) -> {
-            var ofTopic = new TreeMap<Integer, Committed>();
-            partitions.forEach((partition, known) -> ofTopic.put(partition, known.offset()));
-            offsets.put(topic, ofTopic);
-        });
-        return offsets;
-    }
-
-    /// Sets the offsets in a topic. Returns the results by partition.
-    public Map<Integer, Errors> setOffsets(String topic, Map<Integer, Committed> offsets)
-            throws IOException, InterruptedException {
-        var requested = new AlterShareGroupOffsetsRequestTopic().setTopicName(topic);
-        offsets.forEach((partition, offset) -> requested
-                .partitions()
-                .add(new AlterShareGroupOffsetsRequestPartition()
-                        .setPartitionIndex(partition)
-                        .setStartOffset(offset.offset())));
-        var topics = new AlterShareGroupOffsetsRequestTopicCollection();
-        topics.add(requested);
-        var response = coordinator.send(
-                kafka,
-                Call.of(new AlterShareGroupOffsetsRequestData()
-                        .setGroupId(coordinator.group())
-                        .setTopics(topics)),
-                each -> Errors.forCode(each.errorCode()));
-        var results = new TreeMap<Integer, Errors>();
-        for (int partition : offsets.keySet()) results.put(partition, Errors.forCode(response.errorCode()));
-        for (var result : response.responses())
-            for (var partition : result.partitions())
-                results.put(partition.partitionIndex(), Errors.forCode(partition.errorCode()));
-        return results;
     }
 
     /// Deletes the offsets in all partitions of these topics.

@@ -1,10 +1,9 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
-import io.millrace.client.CoordinatorRequests;
-import io.millrace.client.CoordinatorRequests.Committed;
+import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.group.SetOffsets;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
@@ -47,15 +46,17 @@ record BeginReading(String queue, String topic) implements Step {
     private Errors attempt(RequestSender kafka) throws IOException, InterruptedException {
         var found = QueueTopic.find(kafka, topic);
         if (!found.hasLeaders()) return found.exists() ? Errors.LEADER_NOT_AVAILABLE : found.code();
-        var offsets = new TreeMap<Integer, Committed>();
-        for (int partition : found.leaders().keySet()) offsets.put(partition, new Committed(0, ""));
+        var offsets = new TreeMap<Integer, Long>();
+        for (int partition : found.leaders().keySet()) offsets.put(partition, 0L);
         offsets.keySet().removeAll(QueueParts.begun(kafka, queue).getOrDefault(topic, Set.of()));
         if (offsets.isEmpty()) return Errors.NONE;
-        var results = new ShareGroupRequests(kafka, new CoordinatorRequests(queue)).setOffsets(topic, offsets);
-        // workers have created the group, and begin at the first record because of its settings
-        return results.values().stream()
-                .filter(code -> code != Errors.NONE && code != Errors.NON_EMPTY_GROUP)
-                .findFirst()
-                .orElse(Errors.NONE);
+        try {
+            SetOffsets.ofShareGroup(queue, topic, offsets).run(kafka);
+            return Errors.NONE;
+        } catch (ClientException e) {
+            if (!(e.failure() instanceof Failure.Refused(var code, var _))) throw e;
+            // workers have created the group, and begin at the first record because of its settings
+            return code == Errors.NON_EMPTY_GROUP ? Errors.NONE : code;
+        }
     }
 }

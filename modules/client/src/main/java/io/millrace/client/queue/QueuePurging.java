@@ -1,11 +1,9 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
-import io.millrace.client.CoordinatorRequests;
-import io.millrace.client.CoordinatorRequests.Committed;
 import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
-import io.millrace.client.group.ShareGroupRequests;
+import io.millrace.client.group.SetOffsets;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
@@ -75,13 +73,8 @@ public record QueuePurging(String name, Plan plan, @Nullable Long records, long 
 
         @Override
         public void run(RequestSender kafka) throws IOException, InterruptedException {
-            var ends = new TreeMap<Integer, Committed>();
-            QueueTopic.find(kafka, topic)
-                    .offsets(kafka, OffsetLookup.LATEST)
-                    .forEach((partition, end) -> ends.put(partition, new Committed(end, "")));
-            var group = new ShareGroupRequests(kafka, new CoordinatorRequests(queue));
-            for (var code : group.setOffsets(topic, ends).values())
-                ClientException.check(code.code(), null, "group " + queue);
+            var ends = QueueTopic.find(kafka, topic).offsets(kafka, OffsetLookup.LATEST);
+            SetOffsets.ofShareGroup(queue, topic, ends).run(kafka);
         }
     }
 
