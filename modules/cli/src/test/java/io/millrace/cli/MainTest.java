@@ -228,7 +228,7 @@ class MainTest {
         "consume a --property print.key=true, 'use --keys, --headers, --timestamps or --format.'",
         "produce a --property parse.key=true, 'use --key-separator, --header or --format.'",
         "group reset-offsets g --to-earliest, use --to earliest.",
-        "group reset-offsets g --dry-run, without --execute.",
+        "group reset-offsets g --dry-run, use one of --to PLACE",
         "cluster balance --dry-run, without --now.",
         "node uncordon 1 --dry-run, unknown option '--dry-run'; see millrace node uncordon --help",
         "txn find-hanging, unknown command 'find-hanging'; use hanging. See millrace txn --help",

@@ -56,7 +56,6 @@ final class KafkaToolHints {
             entry("txn find-hanging", "use hanging."),
             entry("txn describe-producers", "use producers."),
             entry("txn forceTerminateTransaction", "use fence."),
-            entry("reset-offsets --dry-run", "this is the default, without --execute."),
             entry("balance --dry-run", "this is the default, without --now."),
             entry("--all-topics", "this is the default, when no topic is named."),
             entry("--files", "pass FILE without a flag."),
