@@ -1,12 +1,15 @@
 package io.millrace.client.group;
 
+import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Deletes a group without members, with its offsets.
 public record DeleteGroup(String group) implements Step {
@@ -23,11 +26,19 @@ public record DeleteGroup(String group) implements Step {
 
     @Override
     public void validate(RequestSender kafka) throws IOException, InterruptedException {
-        ChangeRules.requireNoMembers(group, GroupDescription.of(kafka, group));
+        try {
+            ChangeRules.requireNoMembers(group, GroupDescription.of(kafka, group));
+        } catch (ClientException e) {
+            if (e.isMissingRight()) PermissionCheck.require(kafka, permissions()); // names what a deletion needs
+            // if the group reads a topic that is hidden from the user, the coordinator decides
+            if (!e.is(Errors.TOPIC_AUTHORIZATION_FAILED)) throw e;
+        }
     }
 
     @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
-        ChangeRules.check(group, new CoordinatorRequests(group).deleteGroup(kafka));
+        var code = new CoordinatorRequests(group).deleteGroup(kafka);
+        if (code == Errors.GROUP_AUTHORIZATION_FAILED) PermissionCheck.require(kafka, permissions());
+        ChangeRules.check(group, code);
     }
 }
