@@ -1,6 +1,8 @@
 package io.millrace.client;
 
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.access.Operation;
+import java.io.IOException;
 import java.net.InetAddress;
 
 /// Sends the Kafka requests of one client, with its rights and quotas.
@@ -21,4 +23,8 @@ public interface KafkaSession extends RequestSender {
 
     /// The newest metadata. What the client may see of it, only a request tells.
     ClusterImage image();
+
+    /// Whether the client may do this with a topic of the [#image]. The answer may be a second old, so it only decides
+    /// what the client is told: the nodes check each request.
+    boolean allows(Operation operation, String topic) throws IOException, InterruptedException;
 }

@@ -2,6 +2,7 @@ package io.millrace.client;
 
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.model.access.Operation;
 import java.net.InetAddress;
 import java.util.List;
 
@@ -21,6 +22,11 @@ public abstract class TestSession implements KafkaSession {
 
     public final synchronized void change(MetadataRecord... records) {
         image = image.after(List.of(records), image.index() + 1);
+    }
+
+    @Override
+    public boolean allows(Operation operation, String topic) {
+        return true;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.millrace.client.produce.IdempotentProducers.Producer;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.model.access.Operation;
 import io.millrace.wire.RefusedAfterAppendField;
 import io.millrace.wire.RelayedField;
 import java.io.IOException;
@@ -257,10 +258,18 @@ public final class TopicProducer {
             boolean isCreating = code == Errors.NONE || code == Errors.LEADER_NOT_AVAILABLE;
             if (!isCreating || !hasTime())
                 throw TopicMetadata.refusal(
-                        kafka, isCreating ? Errors.LEADER_NOT_AVAILABLE : code, topic, "topic " + topic);
+                        kafka,
+                        isCreating ? Errors.LEADER_NOT_AVAILABLE : code,
+                        topic,
+                        "topic " + topic,
+                        Operation.WRITE);
             known = kafka.image().readableTopic(topic);
             if (known.isEmpty()) Thread.sleep(RETRY);
         }
+        // a hidden topic must look like a missing topic, and with acks=0 the leader reports no refusal
+        if (!kafka.allows(acks == 0 ? Operation.WRITE : Operation.DESCRIBE, topic))
+            throw TopicMetadata.refusal(
+                    kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic, "topic " + topic, Operation.WRITE);
         return known.get();
     }
 }

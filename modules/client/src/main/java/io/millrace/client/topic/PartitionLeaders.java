@@ -6,6 +6,7 @@ import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,7 +57,7 @@ public final class PartitionLeaders {
     /// @throws ClientException when there is none, or the client may not know of it
     public static Topic require(KafkaSession kafka, String topic) throws IOException, InterruptedException {
         var found = kafka.image().readableTopic(topic);
-        if (found.isPresent()) return found.get();
+        if (found.isPresent() && kafka.allows(Operation.DESCRIBE, topic)) return found.get();
         throw missing(kafka, topic, "topic " + topic);
     }
 
@@ -74,6 +75,6 @@ public final class PartitionLeaders {
             throws IOException, InterruptedException {
         var code = Errors.forCode(TopicMetadata.find(kafka, topic, false).errorCode());
         return TopicMetadata.refusal(
-                kafka, code == Errors.NONE ? Errors.UNKNOWN_TOPIC_OR_PARTITION : code, topic, what);
+                kafka, code == Errors.NONE ? Errors.UNKNOWN_TOPIC_OR_PARTITION : code, topic, what, Operation.READ);
     }
 }

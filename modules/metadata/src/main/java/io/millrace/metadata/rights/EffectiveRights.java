@@ -69,9 +69,9 @@ public final class EffectiveRights {
                 acls.allows(operation, TOPIC, source.consumedName()) || acls.allows(operation, TOPIC, source.topic());
         return switch (operation) {
             case DESCRIBE ->
-                consumed.stream().anyMatch(hasRight)
-                        ? new Derived(true, "the user may describe a source of these dead letters")
-                        : new Derived(false, "the user may describe no source of these dead letters");
+                consumed.stream().anyMatch(hasRight) && sources.stream().anyMatch(this::mayDescribeGroup)
+                        ? new Derived(true, "the user may describe a source and a group of these dead letters")
+                        : new Derived(false, "the user may describe no source or no group of these dead letters");
             case READ -> groupRight(operation, sources); // the sources are checked for every reader
             case DELETE, ALTER, ALTER_CONFIGS, DESCRIBE_CONFIGS ->
                 consumed.stream()
@@ -81,6 +81,11 @@ public final class EffectiveRights {
                         .orElseGet(() -> groupRight(operation, sources));
             default -> new Derived(false, "no ACL allows it, and only the cluster writes dead letters to this topic");
         };
+    }
+
+    /// The name of a dead-letter topic tells the name of its group.
+    private boolean mayDescribeGroup(DeadLetterSource source) {
+        return source.kind() != DeadLetterSource.Kind.CLAIMED && acls.allows(DESCRIBE, GROUP, source.group());
     }
 
     private AccessDecision groupRight(Operation operation, List<DeadLetterSource> sources) {

@@ -87,7 +87,8 @@ class EffectiveRightsTest {
     @Test
     void aReaderOfTheSourceNeedsTheGroupOrAnAcl() {
         assertFalse(cluster.allow("beta read topic prices").allows("beta read topic dlq.acme.a"));
-        assertTrue(cluster.allows("beta describe topic dlq.acme.a"));
+        assertFalse(cluster.allows("beta describe topic dlq.acme.a"));
+        assertTrue(cluster.allow("beta describe group acme.a").allows("beta describe topic dlq.acme.a"));
         assertTrue(cluster.allow("beta read topic dlq.*").allows("beta read topic dlq.acme.a"));
         assertFalse(cluster.allows("beta read topic dlq.acme.own"));
     }

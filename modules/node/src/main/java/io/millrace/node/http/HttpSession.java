@@ -7,18 +7,25 @@ import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.TextTooLongException;
 import io.millrace.client.UnansweredException;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
+import io.millrace.model.access.Operation;
 import io.millrace.node.cluster.ResponseWait;
 import io.millrace.rpc.KafkaFrames;
 import io.millrace.rpc.RpcResult;
 import io.millrace.rpc.UserRequest;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -63,6 +70,12 @@ final class HttpSession implements KafkaSession, AutoCloseable {
             UserRequests requests,
             UserRequests polls,
             Clock clock) {}
+
+    /// The permissions that the cluster has confirmed within a second, so that few requests have to ask.
+    private record Granted(ClusterImage image, long sinceNs, Set<Permission> permissions) {}
+
+    /// Shared by the threads of the session's requests.
+    private volatile @Nullable Granted granted;
 
     private final InProcessConnection connection;
     private final Cluster cluster;
@@ -149,6 +162,22 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     @Override
     public InetAddress address() {
         return connection.remoteAddress().getAddress();
+    }
+
+    @Override
+    public boolean allows(Operation operation, String topic) throws IOException, InterruptedException {
+        var permission = Permission.onTopic(operation, topic);
+        var image = image();
+        long nowNs = cluster.clock().monotonicNs();
+        var known = granted;
+        if (known == null || nowNs - known.sinceNs() >= CHECK_INTERVAL_NS || !image.hasSameRights(known.image())) {
+            known = new Granted(image, nowNs, ConcurrentHashMap.newKeySet());
+            granted = known;
+        }
+        if (known.permissions().contains(permission)) return true;
+        if (!PermissionCheck.missing(this, List.of(permission)).isEmpty()) return false;
+        known.permissions().add(permission);
+        return true;
     }
 
     @Override
