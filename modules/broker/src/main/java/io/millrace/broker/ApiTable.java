@@ -160,9 +160,11 @@ public final class ApiTable {
                 context.shardContext().metrics(),
                 context.newIds());
         pushHandler = new PushHandler(context.shards(), context.shardContext().metrics());
+        var keyOrder = context.shares().keyOrderCheck(context.delayedQueries());
         var alterConfigsHandlers = new AlterConfigsHandlers(
                 context.quorum(),
                 new SecuritySettingChanges(context.configs(), context.settingsCheck()),
+                keyOrder,
                 context.configs(),
                 context.loggerLevels(),
                 context.nodeId());
@@ -261,7 +263,11 @@ public final class ApiTable {
                         DescribeLogDirsHandler::isAboutPartitions));
         register(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2, new AlterReplicaLogDirsHandler(context.shards()));
         register(ApiKeys.SASL_AUTHENTICATE, 0, 2, SaslHandlers::authenticate);
-        register(ApiKeys.CREATE_PARTITIONS, 0, 3, new CreatePartitionsHandler(context.quorum(), barrier));
+        register(
+                ApiKeys.CREATE_PARTITIONS,
+                0,
+                3,
+                new CreatePartitionsHandler(context.quorum(), barrier, keyOrder::checkPartitions));
         register(ApiKeys.CREATE_DELEGATION_TOKEN, 1, 3, tokenHandlers::create);
         register(ApiKeys.RENEW_DELEGATION_TOKEN, 1, 2, tokenHandlers::renew);
         register(ApiKeys.EXPIRE_DELEGATION_TOKEN, 1, 2, tokenHandlers::expire);

@@ -1,5 +1,6 @@
 package io.millrace.model;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The unfinished records of a share group in a partition.
@@ -12,15 +13,23 @@ import org.jspecify.annotations.Nullable;
 /// @param oldestMs when the first unfinished record has arrived, as far as it says; [#NO_TIME] if there is none,
 ///                 or it is not known
 /// @param stall    null if nothing holds the group up
+/// @param ignoredHeaders those that the leader has seen lately
 public record DeliveryCounts(
         long ready,
         long inFlight,
         long retrying,
         long failed,
         long oldestMs,
-        @Nullable DeliveryStall stall) {
+        @Nullable DeliveryStall stall,
+        List<IgnoredHeader> ignoredHeaders) {
     public static final long NO_TIME = -1;
 
     /// Of a partition without unfinished records.
     public static final DeliveryCounts NONE = new DeliveryCounts(0, 0, 0, 0, NO_TIME, null);
+
+    /// Without ignored headers.
+    public DeliveryCounts(
+            long ready, long inFlight, long retrying, long failed, long oldestMs, @Nullable DeliveryStall stall) {
+        this(ready, inFlight, retrying, failed, oldestMs, stall, List.of());
+    }
 }

@@ -4,9 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.model.DeliveryCounts;
 import io.millrace.model.DeliveryStall;
+import io.millrace.model.IgnoredHeader;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 
@@ -18,9 +24,24 @@ public final class DeliveryCountsField {
     /// Far above the tags that Kafka assigns.
     private static final int TAG = 20_000;
 
+    /// The labels of the ignored headers, with commas between them.
+    private static final int HEADERS_TAG = 20_010;
+
     private static final int NUMBERS_BYTES = 5 * Long.BYTES;
 
     private DeliveryCountsField() {}
+
+    /// Asks the leader of these partitions.
+    public static DescribeShareGroupOffsetsRequestData request(String group, String topic, List<Integer> partitions) {
+        var wanted =
+                new DescribeShareGroupOffsetsRequestTopic().setTopicName(topic).setPartitions(partitions);
+        var request = new DescribeShareGroupOffsetsRequestData()
+                .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
+                        .setGroupId(group)
+                        .setTopics(List.of(wanted))));
+        request(request);
+        return request;
+    }
 
     /// Makes a request ask for the counts.
     public static void request(DescribeShareGroupOffsetsRequestData request) {
@@ -41,6 +62,9 @@ public final class DeliveryCountsField {
                 .putLong(counts.oldestMs())
                 .put(stall);
         partition.unknownTaggedFields().add(new RawTaggedField(TAG, content.array()));
+        var headers = counts.ignoredHeaders().stream().map(IgnoredHeader::label).collect(Collectors.joining(","));
+        if (!headers.isEmpty())
+            partition.unknownTaggedFields().add(new RawTaggedField(HEADERS_TAG, headers.getBytes(UTF_8)));
     }
 
     /// Empty if the partition has an error, or the node does not know the field.
@@ -55,6 +79,17 @@ public final class DeliveryCountsField {
                         content.getLong(),
                         content.getLong(),
                         content.getLong(),
-                        DeliveryStall.ofLabel(UTF_8.decode(content).toString()).orElse(null)));
+                        DeliveryStall.ofLabel(UTF_8.decode(content).toString()).orElse(null),
+                        ignoredHeaders(partition)));
+    }
+
+    private static List<IgnoredHeader> ignoredHeaders(DescribeShareGroupOffsetsResponsePartition partition) {
+        var labels = partition.unknownTaggedFields().stream()
+                .filter(field -> field.tag() == HEADERS_TAG)
+                .flatMap(field -> Stream.of(new String(field.data(), UTF_8).split(",", -1)))
+                .toList();
+        return Stream.of(IgnoredHeader.values())
+                .filter(header -> labels.contains(header.label()))
+                .toList();
     }
 }

@@ -14,12 +14,14 @@ import io.millrace.metadata.controller.ControllerResponse.ConfigsAltered;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.LoggerLevels;
 import io.millrace.model.Promise;
+import io.millrace.queue.sharestate.KeyOrderCheck;
 import io.millrace.quorum.Quorum;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
@@ -39,10 +41,12 @@ public final class AlterConfigsHandlers {
     private final SecuritySettingChanges securityChanges;
     private final NamedResourceCheck namedResources;
     private final BrokerLoggers loggers;
+    private final KeyOrderCheck keyOrder;
 
     public AlterConfigsHandlers(
             Quorum quorum,
             SecuritySettingChanges securityChanges,
+            KeyOrderCheck keyOrder,
             EffectiveConfig configs,
             LoggerLevels loggerLevels,
             int nodeId) {
@@ -50,6 +54,7 @@ public final class AlterConfigsHandlers {
         this.securityChanges = securityChanges;
         this.namedResources = new NamedResourceCheck(configs);
         this.nodeId = nodeId;
+        this.keyOrder = keyOrder;
         this.loggers = new BrokerLoggers(loggerLevels, nodeId);
     }
 
@@ -96,7 +101,7 @@ public final class AlterConfigsHandlers {
         }
         return submitUsable(
                         context,
-                        new Changes<>(edits, ConfigEdits::resource, edit -> securityChanges.findProblem(context, edit)),
+                        new Changes<>(edits, ConfigEdits::resource, edit -> findProblem(context, edit)),
                         usable -> new AlterConfigs(usable, request.validateOnly()),
                         decided)
                 .map(outcomes -> new IncrementalAlterConfigsResponseData()
@@ -108,6 +113,23 @@ public final class AlterConfigsHandlers {
                                         .setResourceType(outcome.type())
                                         .setResourceName(outcome.name()))
                                 .toList()));
+    }
+
+    private Promise<Optional<String>> findProblem(RequestContext context, ConfigEdits edits) {
+        if (edits.resource().kind() != ConfigResource.Kind.TOPIC) return securityChanges.findProblem(context, edits);
+        var settings = new TreeMap<>(context.image().config(edits.resource()));
+        for (var edit : edits.edits()) {
+            if (edit.op() == Op.DELETE) settings.remove(edit.name());
+            else if (edit.op() == Op.SET && edit.value() != null) settings.put(edit.name(), edit.value());
+        }
+        return keyOrder.checkSettings(context.shard(), edits.resource().name(), settings);
+    }
+
+    private Promise<Optional<String>> findProblem(RequestContext context, NewConfigs change) {
+        if (change.resource().kind() != ConfigResource.Kind.TOPIC) return securityChanges.findProblem(context, change);
+        var settings = new TreeMap<String, String>();
+        for (var entry : change.settings()) if (entry.value() != null) settings.put(entry.name(), entry.value());
+        return keyOrder.checkSettings(context.shard(), change.resource().name(), settings);
     }
 
     private static List<ConfigEntry> newValues(ConfigEdits edits) {
@@ -157,8 +179,7 @@ public final class AlterConfigsHandlers {
         }
         return submitUsable(
                         context,
-                        new Changes<>(
-                                configs, NewConfigs::resource, change -> securityChanges.findProblem(context, change)),
+                        new Changes<>(configs, NewConfigs::resource, change -> findProblem(context, change)),
                         usable -> new ReplaceConfigs(usable, request.validateOnly()),
                         refused)
                 .map(outcomes -> new AlterConfigsResponseData()

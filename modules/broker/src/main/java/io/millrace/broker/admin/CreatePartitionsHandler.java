@@ -6,11 +6,14 @@ import io.millrace.metadata.controller.TopicCommand.CreatePartitions;
 import io.millrace.metadata.controller.TopicCommand.NewPartitions;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
+import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -25,21 +28,41 @@ public final class CreatePartitionsHandler
 
     private static final int FIRST_VERSION_WITH_STRICT_QUOTA = 3;
 
+    /// Finds out why a topic cannot grow to `count` partitions now, for a reason that the controller does not know.
+    @FunctionalInterface
+    public interface Check {
+        Promise<Optional<String>> findObstacle(Shard caller, String topic, int count);
+    }
+
     private final Quorum quorum;
+    private final Check keyOrder;
     private final MetadataBarrier barrier;
 
-    public CreatePartitionsHandler(Quorum quorum, MetadataBarrier barrier) {
+    public CreatePartitionsHandler(Quorum quorum, MetadataBarrier barrier, Check keyOrder) {
         this.quorum = quorum;
         this.barrier = barrier;
+        this.keyOrder = keyOrder;
     }
 
     @Override
     public Promise<CreatePartitionsResponseData> handle(RequestContext context, CreatePartitionsRequestData request) {
+        var checks = request.topics().stream()
+                .map(topic -> keyOrder.findObstacle(context.shard(), topic.name(), topic.count()))
+                .toList();
+        return Promise.allOf(checks).flatMap(obstacles -> create(context, request, obstacles.iterator()));
+    }
+
+    /// @param obstacles one for each topic of the request
+    private Promise<CreatePartitionsResponseData> create(
+            RequestContext context, CreatePartitionsRequestData request, Iterator<Optional<String>> obstacles) {
         var requested = new ArrayList<NewPartitions>();
         var refused = new ArrayList<GrownTopic>();
         for (var topic : request.topics()) {
             var code = Errors.THROTTLING_QUOTA_EXCEEDED;
-            if (request.validateOnly() || hasQuota(context, topic)) requested.add(newPartitions(topic));
+            var obstacle = obstacles.next();
+            if (obstacle.isPresent())
+                refused.add(new GrownTopic(topic.name(), Errors.POLICY_VIOLATION, obstacle.get()));
+            else if (request.validateOnly() || hasQuota(context, topic)) requested.add(newPartitions(topic));
             else refused.add(new GrownTopic(topic.name(), code, code.message()));
         }
         if (requested.isEmpty()) return Promise.completed(response(context, refused));

@@ -21,6 +21,7 @@ import io.millrace.request.quota.RequestQuotas;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
@@ -221,8 +222,10 @@ class ClientQuotasTest {
         var grow = new CreatePartitionsRequestData();
         grow.topics()
                 .add(new CreatePartitionsTopic().setName("orders").setCount(21).setAssignments(null));
-        var grown =
-                TestRequests.encoded(new CreatePartitionsHandler(quorum, barrier).handle(limited(3, usage), grow), 3);
+        var grown = TestRequests.encoded(
+                new CreatePartitionsHandler(quorum, barrier, (_, _, _) -> Promise.completed(Optional.empty()))
+                        .handle(limited(3, usage), grow),
+                3);
         assertEquals(
                 Errors.THROTTLING_QUOTA_EXCEEDED.code(),
                 grown.results().getFirst().errorCode());

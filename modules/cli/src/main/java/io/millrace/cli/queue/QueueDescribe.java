@@ -22,7 +22,8 @@ import picocli.CommandLine.Command;
             "A question mark stands for a figure that you may not see, or that a node does not tell.",
             "JSON: as of queue list, and {\"deadLetterTopic\",\"settings\":{\"retries\",\"backoffMs\",\"maxBackoffMs\",",
             "  \"order\",\"priority\",\"lockMs\",\"ttlMs\",\"delayMs\",\"keepDeadMs\"},\"workers\":[{\"member\",\"client\",",
-            "  \"host\"}],\"partitions\":[{\"topic\",\"partition\",\"ready\",\"inFlight\",\"retrying\",\"oldestAgeMs\"}]}"
+            "  \"host\"}],\"partitions\":[{\"topic\",\"partition\",\"ready\",\"inFlight\",\"retrying\",\"oldestAgeMs\"}],",
+            "  \"ignoredHeaders\":[{\"reason\",\"cause\",\"advice\"}]}"
         })
 final class QueueDescribe extends QueueCommand {
 
@@ -37,6 +38,10 @@ final class QueueDescribe extends QueueCommand {
         out().println(QueueText.line("queue", name));
         QueueText.counts(queue.counts(), nowMs).forEach(out()::println);
         StallOutput.lines(queue.stalls()).forEach(out()::println);
+        for (var header : QueuePartition.ignoredHeaders(queue.partitions())) {
+            out().println(QueueText.line("ignored", "records have " + header.cause()));
+            out().println(QueueText.line("", header.advice()));
+        }
         out().println("");
         QueueText.settings(queue).forEach(out()::println);
         out().println("");

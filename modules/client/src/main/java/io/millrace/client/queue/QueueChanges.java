@@ -20,6 +20,7 @@ public final class QueueChanges {
         var parts = QueueParts.require(kafka, name);
         QueueLimits.check(kafka, parts.config(), wanted);
         var topic = wanted.topicConfig().isEmpty() ? ResourceConfig.NONE : ownTopic(kafka, parts);
+        // the cluster checks a shorter delay against the order that the queue has now
         return parts.config()
                 .change(wanted.groupConfig(parts.config()))
                 .then(topic.change(wanted.topicConfig()))

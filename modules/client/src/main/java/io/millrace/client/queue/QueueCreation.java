@@ -6,6 +6,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.CreateTopics;
+import io.millrace.client.topic.TopicChange.AddPartitions;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.GroupSettings;
 import io.millrace.config.TopicSettings;
@@ -81,7 +82,9 @@ public final class QueueCreation {
                 plan.run(kafka);
                 return new Result(creation.isNew(), plan.warnings());
             } catch (ClientException e) {
-                if (!e.is(Errors.TOPIC_ALREADY_EXISTS) || attempt == MAX_ATTEMPTS) throw e;
+                boolean isOvertaken = e.is(Errors.TOPIC_ALREADY_EXISTS)
+                        || (e.is(Errors.INVALID_PARTITIONS) && creation.source.isUnclaimed());
+                if (!isOvertaken || attempt == MAX_ATTEMPTS) throw e;
             }
             Thread.sleep(RETRY_DELAY);
         }
@@ -191,18 +194,19 @@ public final class QueueCreation {
         if (wanted.replicas() != null)
             config.put(
                     TopicSettings.REPLICATION_FACTOR.name(), wanted.replicas().toString());
-        var warning =
-                "a client has used topic %s first; from now on it deletes the records that the queue has finished";
-        return new Plan(
-                        List.of(ChangeSettings.ofTopic(wanted.name(), config)),
-                        List.of(warning.formatted(wanted.name())))
-                .then(partitions());
+        var warning = "a client has used topic %s first; from now on it deletes the records that the queue has finished"
+                .formatted(wanted.name());
+        return partitions().then(new Plan(List.of(ChangeSettings.ofTopic(wanted.name(), config)), List.of(warning)));
     }
 
     /// Nobody has chosen the partitions of a topic that its first use has created, so they are no conflict.
     private Plan partitions() throws ClientException {
         int present = source.topic().leaders().size();
         if (wanted.partitions() == null || wanted.partitions() == present) return Plan.of();
+        // the keys of the jobs that it has would move
+        boolean isOrdered = "key".equals(wanted.settings().order());
+        if (source.isUnclaimed() && !isOrdered && wanted.partitions() > present)
+            return Plan.of(new AddPartitions(wanted.name(), present, wanted.partitions()));
         var detail = "topic %s exists with another number of partitions: %d".formatted(wanted.name(), present);
         var advice = "add partitions with: millrace topic alter %s --partitions N".formatted(wanted.name());
         if (!FirstUse.hasCreated(source.topic().id())) throw conflict(detail, advice);

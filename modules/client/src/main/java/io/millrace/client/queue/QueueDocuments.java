@@ -2,6 +2,7 @@ package io.millrace.client.queue;
 
 import io.millrace.client.FieldNames;
 import io.millrace.client.group.GroupDescription;
+import io.millrace.model.IgnoredHeader;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,11 @@ public record QueueDocuments(FieldNames names, long nowMs) {
         var workers = queue.workers();
         return summary(queue)
                 .put("dead_letter_topic", queue.deadLetterTopic())
+                .put(
+                        "ignored_headers",
+                        QueuePartition.ignoredHeaders(queue.partitions()).stream()
+                                .map(this::header)
+                                .toList())
                 .put("settings", settings(queue.settings()))
                 .put(
                         "workers",
@@ -49,6 +55,14 @@ public record QueueDocuments(FieldNames names, long nowMs) {
                         queue.stalls().stream()
                                 .map(stall -> stall.toJson(names))
                                 .toList());
+    }
+
+    private Object header(IgnoredHeader header) {
+        return names.object()
+                .put("reason", header.label())
+                .put("cause", "records have " + header.cause())
+                .put("advice", header.advice())
+                .values();
     }
 
     private Object settings(QueueSettings settings) {

@@ -4,14 +4,13 @@ import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.model.DeliveryCounts;
+import io.millrace.model.IgnoredHeader;
 import io.millrace.wire.DeliveryCountsField;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.jspecify.annotations.Nullable;
 
 /// How far a queue is in a partition.
@@ -30,6 +29,14 @@ public record QueuePartition(
         return QueueCounts.of(List.of(this), null, null);
     }
 
+    /// What the leaders of these partitions have seen lately.
+    public static List<IgnoredHeader> ignoredHeaders(List<QueuePartition> partitions) {
+        var headers = EnumSet.noneOf(IgnoredHeader.class);
+        for (var partition : partitions)
+            if (partition.counts() != null) headers.addAll(partition.counts().ignoredHeaders());
+        return List.copyOf(headers);
+    }
+
     /// Asks the leaders of a topic.
     ///
     /// @param silentNodes are not asked; gets the nodes that do not respond
@@ -38,14 +45,7 @@ public record QueuePartition(
         var counts = new HashMap<Integer, DeliveryCounts>();
         for (var leader : topic.byLeader().entrySet()) {
             if (silentNodes.contains(leader.getKey())) continue;
-            var wanted = new DescribeShareGroupOffsetsRequestTopic()
-                    .setTopicName(topic.name())
-                    .setPartitions(leader.getValue());
-            var request = new DescribeShareGroupOffsetsRequestData()
-                    .setGroups(List.of(new DescribeShareGroupOffsetsRequestGroup()
-                            .setGroupId(group)
-                            .setTopics(List.of(wanted))));
-            DeliveryCountsField.request(request);
+            var request = DeliveryCountsField.request(group, topic.name(), leader.getValue());
             try {
                 var response = kafka.send(leader.getKey(), Call.of(request).withVersion(DESCRIBE_OFFSETS), TIMEOUT);
                 for (var answered : response.groups().getFirst().topics())

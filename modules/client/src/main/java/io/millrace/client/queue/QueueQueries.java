@@ -110,7 +110,12 @@ public final class QueueQueries {
 
     /// What holds a share group up.
     public List<QueueStall> stalls(String group) throws IOException, InterruptedException {
-        return QueueStall.of(partitions(QueueParts.find(kafka, group)));
+        return QueueStall.of(partitions(group));
+    }
+
+    /// How far a share group is in each partition.
+    public List<QueuePartition> partitions(String group) throws IOException, InterruptedException {
+        return partitions(QueueParts.find(kafka, group));
     }
 
     /// The name of the topic with the dead letters of a queue.

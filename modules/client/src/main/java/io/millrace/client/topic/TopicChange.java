@@ -97,7 +97,8 @@ public final class TopicChange {
         }
     }
 
-    private record AddPartitions(String topic, int from, int to) implements Step {
+    /// Gives a topic more partitions.
+    public record AddPartitions(String topic, int from, int to) implements Step {
 
         @Override
         public String description() {

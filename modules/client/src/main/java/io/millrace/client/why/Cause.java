@@ -27,6 +27,7 @@ public record Cause(Kind kind, String summary, String advice, String command) {
         NO_MEMBERS,
         OPEN_TRANSACTION,
         STALLED,
+        IGNORED_HEADER,
         HOT_KEY,
         HOT_PARTITION,
         NOT_COMMITTING,

@@ -11,7 +11,9 @@ import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.group.ShareGroupRequests.Progress;
 import io.millrace.client.group.StartPositions;
 import io.millrace.client.offset.OffsetBounds;
+import io.millrace.client.queue.QueuePartition;
 import io.millrace.client.queue.QueueQueries;
+import io.millrace.client.queue.QueueStall;
 import io.millrace.client.read.CommittedRecords;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
@@ -61,6 +63,7 @@ public final class Inquiry {
     private final long nowMs = System.currentTimeMillis();
     private final long deadlineNs = System.nanoTime() + MAX_TIME.toNanos();
     private final List<Cause> causes = new ArrayList<>();
+    private final List<QueuePartition> queuePartitions = new ArrayList<>();
     private final Set<String> gaps = new LinkedHashSet<>();
     private @Nullable List<TransactionList.Transaction> transactions;
 
@@ -74,7 +77,15 @@ public final class Inquiry {
     /// @throws ClientException if there is no such group, or the user may not describe it
     public static Diagnosis ofGroup(RequestSender kafka, String group) throws IOException, InterruptedException {
         var inquiry = new Inquiry(kafka);
-        return inquiry.diagnosis("group", group, inquiry.examineGroup(group));
+        var status = inquiry.examineGroup(group);
+        // they do not make the group fall behind
+        for (var header : QueuePartition.ignoredHeaders(inquiry.queuePartitions))
+            inquiry.causes.add(new Cause(
+                    Cause.Kind.IGNORED_HEADER,
+                    "Records have %s.".formatted(header.cause()),
+                    header.advice() + " This shows the queue:",
+                    "millrace queue describe " + Phrases.argument(group)));
+        return inquiry.diagnosis("group", group, status);
     }
 
     /// Why a topic is not writable.
@@ -199,7 +210,8 @@ public final class Inquiry {
         var coordinator = new CoordinatorRequests(group);
         if (description.type().equals("share")) {
             progress.putAll(new ShareGroupRequests(kafka, coordinator).progress());
-            for (var stall : new QueueQueries(kafka).stalls(group))
+            queuePartitions.addAll(new QueueQueries(kafka).partitions(group));
+            for (var stall : QueueStall.of(queuePartitions))
                 causes.add(new Cause(
                         Cause.Kind.STALLED,
                         "The group is held up in %s of %s, because %s."

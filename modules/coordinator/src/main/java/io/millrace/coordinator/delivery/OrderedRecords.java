@@ -1,6 +1,8 @@
 package io.millrace.coordinator.delivery;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 
 /// Selects records by key, priority and time to live. For that it knows the [RecordTraits] of all unfinished
 /// records, from the start offset up to where the log was looked at.
@@ -8,9 +10,16 @@ import java.util.List;
 /// Of each key, one record is delivered at a time. If a member got several, it could release the first and accept
 /// the second.
 public final class OrderedRecords {
+    /// About the heap for a record that is not due.
+    private static final long HELD_BYTES = 64;
+
     private final InFlightRecords records;
     private final DeliveryOrder order;
     private final TraitsIndex index = new TraitsIndex();
+
+    /// The records that are not due. That is not stored: the next leader reads it from the records again.
+    private final PriorityQueue<RecordTraits> held =
+            new PriorityQueue<>(Comparator.comparingLong(RecordTraits::dueAtMs));
 
     /// The log was looked at up to here.
     private long end;
@@ -40,8 +49,11 @@ public final class OrderedRecords {
             boolean isNew = record.offset() >= records.endOffset();
             var status = isNew ? DeliveryStatus.Ready.NEW : records.statusOf(record.offset());
             records.extendTo(next);
-            if (status != null && !(status instanceof DeliveryStatus.Dead))
-                index.add(relevant(record), status instanceof DeliveryStatus.Ready);
+            if (status == null || status instanceof DeliveryStatus.Dead) continue;
+            boolean isReady = status instanceof DeliveryStatus.Ready;
+            boolean isDue = record.dueAtMs() == RecordTraits.DUE;
+            index.add(relevant(record), isReady && isDue);
+            if (isReady && !isDue) held.add(record);
         }
         if (newEnd > next) records.skip(next, newEnd);
         end = Math.max(next, newEnd);
@@ -72,11 +84,16 @@ public final class OrderedRecords {
 
     /// About the heap that the known records take.
     public long sizeBytes() {
-        return index.sizeBytes();
+        return index.sizeBytes() + held.size() * HELD_BYTES;
     }
 
     /// Ends the known records whose time to live is over, as far as the size of the state allows.
+    /// Also ends the delays that are over.
     public void expire(DeliveryLimits limits, long wallMs) {
+        while (!held.isEmpty() && held.element().dueAtMs() <= wallMs) {
+            long offset = held.remove().offset();
+            if (records.statusOf(offset) instanceof DeliveryStatus.Ready) index.onAvailable(offset, offset + 1);
+        }
         for (var page : index.pages()) {
             if (!records.mayBegin()) return;
             for (var range : page.expired(wallMs)) records.expire(range.first(), range.end(), limits);

@@ -64,6 +64,15 @@ class OrderedRecordsTest {
         store();
     }
 
+    @Test
+    void aRecordThatIsNotDueHoldsUpOnlyItsKey() {
+        log(BY_KEY, new RecordTraits(0, 'x', 0, Long.MAX_VALUE, 2_000), record(1, 'x', 0), record(2, 'y', 0));
+
+        assertEquals(List.of(2L), acquire("a", 10));
+        ordered.expire(LIMITS, 2_000);
+        assertEquals(List.of(0L), acquire("a", 10));
+    }
+
     /// A member that got two records of a key could release the first and accept the second.
     @Test
     void oneRecordOfAKeyIsDeliveredAtATime() {

@@ -72,6 +72,13 @@ final class BacklogCount {
         long inFlight = records.acquiredCount();
         long others = inFlight + records.pausedCount() + records.deadCount();
         long ready = Math.max(0, records.unfinishedCount(source.endOffset()) - others);
-        return new DeliveryCounts(ready, inFlight, records.pausedCount(), records.deadCount(), oldestMs, stall);
+        return new DeliveryCounts(
+                ready,
+                inFlight,
+                records.pausedCount(),
+                records.deadCount(),
+                oldestMs,
+                stall,
+                source.headers().ignored());
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.coordinator.delivery.RetryBackoff;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.request.EffectiveConfig;
+import io.millrace.wire.FirstUse;
 
 /// The settings that the deliveries of a topic to a share group depend on.
 ///
@@ -19,13 +20,16 @@ import io.millrace.request.EffectiveConfig;
 /// @param isReadCommitted   whether members get only records of committed transactions
 /// @param offsetReset       `share.auto.offset.reset`, or `earliest` if the topic waits for the group
 /// @param ttlMs             `delivery.ttl.ms` of the topic
+/// @param holdsDelayed      whether the topic may have records from before its queue was created. The topic has not
+///                          delayed them, so the delivery does
 record DeliverySettings(
         DeliveryLimits limits,
         boolean isLockLimitStrict,
         boolean isReadCommitted,
         String offsetReset,
         DeliveryOrder order,
-        long ttlMs) {
+        long ttlMs,
+        boolean holdsDelayed) {
 
     private static final String EARLIEST = "earliest";
 
@@ -36,14 +40,24 @@ record DeliverySettings(
         var ofTopic = configs.topicValues(image, topic);
         var awaited = ofTopic.get(TopicSettings.RETENTION_CONSUMERS);
         boolean isAwaited = awaited.contains(group) || awaited.contains(TopicSettings.ALL_CONSUMERS);
+        boolean isOfFirstUse = image.topic(topic)
+                .filter(found -> FirstUse.hasCreated(found.id()))
+                .isPresent();
+        // the workers of a queue may start before it is created
+        boolean isQueue = isOfFirstUse && group.equals(topic);
+        boolean beginsWithFirst = isAwaited || (isQueue && !own.isSet(GroupSettings.SHARE_OFFSET_RESET.name()));
+        boolean holdsDelayed = ofTopic.isSet(TopicSettings.DELIVERY_DELAY.name())
+                ? isOfFirstUse && ofTopic.get(TopicSettings.DELIVERY_DELAY).equals("on")
+                : isQueue;
         return new DeliverySettings(
                 limits(own, server, group),
                 own.isSet(GroupSettings.SHARE_MAX_LOCKS.name()) || server.isSet(ShareGroupSettings.MAX_LOCKS.name()),
                 own.get(GroupSettings.SHARE_ISOLATION).equals("read_committed"),
-                isAwaited ? EARLIEST : own.get(GroupSettings.SHARE_OFFSET_RESET),
+                beginsWithFirst ? EARLIEST : own.get(GroupSettings.SHARE_OFFSET_RESET),
                 new DeliveryOrder(
                         own.get(GroupSettings.SHARE_ORDER).equals("key"), own.get(GroupSettings.SHARE_PRIORITY)),
-                ofTopic.get(TopicSettings.DELIVERY_TTL).toMillis());
+                ofTopic.get(TopicSettings.DELIVERY_TTL).toMillis(),
+                holdsDelayed);
     }
 
     private static DeliveryLimits limits(ConfigValues own, ConfigValues server, String group) {
@@ -66,7 +80,7 @@ record DeliverySettings(
 
     /// Whether deliveries depend on more than the offsets of the records.
     boolean isOrdered() {
-        return !order.equals(DeliveryOrder.PLAIN) || ttlMs >= 0;
+        return !order.equals(DeliveryOrder.PLAIN) || ttlMs >= 0 || holdsDelayed;
     }
 
     /// The group's value, or else that of the server.

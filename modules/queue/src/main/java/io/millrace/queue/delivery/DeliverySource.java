@@ -15,6 +15,7 @@ final class DeliverySource {
 
     private final DeliveryLoop loop;
     private final VisibleRecords visible;
+    private final HeaderMonitor headers = new HeaderMonitor(this);
 
     /// What the group consumes; null if that is the topic itself.
     private final @Nullable TopicView view;
@@ -67,6 +68,10 @@ final class DeliverySource {
 
     LookaheadMemory memory() {
         return loop.memory();
+    }
+
+    HeaderMonitor headers() {
+        return headers;
     }
 
     VisibleRecords visible() {

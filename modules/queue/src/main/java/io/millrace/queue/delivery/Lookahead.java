@@ -34,6 +34,7 @@ final class Lookahead {
     private DeliveryOrder order = DeliveryOrder.PLAIN;
 
     private long ttlMs = -1;
+    private boolean holdsDelayed;
 
     /// Without `ordered`: the offsets without a record are known up to here.
     private long end;
@@ -56,9 +57,11 @@ final class Lookahead {
     @Nullable
     OrderedRecords ordered() {
         var settings = source.settings();
-        if (settings.order().equals(order) && settings.ttlMs() == ttlMs) return ordered;
+        if (settings.order().equals(order) && settings.ttlMs() == ttlMs && settings.holdsDelayed() == holdsDelayed)
+            return ordered;
         order = settings.order();
         ttlMs = settings.ttlMs();
+        holdsDelayed = settings.holdsDelayed();
         records.setObserver(RecordObserver.NONE);
         ordered = settings.isOrdered() ? new OrderedRecords(records, order) : null;
         hasCaughtUp = false;

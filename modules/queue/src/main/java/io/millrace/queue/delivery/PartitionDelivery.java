@@ -179,6 +179,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         if (result instanceof AcquireResult.Acquired acquired) {
             source.partition().metrics().countBytesOut(acquired.sizeBytes());
             source.counters().onDelivered(acquired.count());
+            source.headers().onDelivered(acquired);
         }
         if (result instanceof AcquireResult.Nothing(long retryDelayNs) && retryDelayNs >= 0) retryAfter(retryDelayNs);
         boolean isStale = wasBusy;

@@ -2,6 +2,7 @@ package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.RecordTraits;
 import io.millrace.model.DeliveryCounts;
+import io.millrace.model.IgnoredHeader;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchParser;
 import io.millrace.model.record.LogRecord;
@@ -10,7 +11,9 @@ import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.model.record.TimeToLive;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,9 @@ final class TraitsReader {
 
     /// The delay if the file threads are busy.
     private static final long BUSY_DELAY_NS = 20_000_000;
+
+    private static final int SAMPLE_RECORDS = 500;
+    private static final int SAMPLE_BYTES = 16 << 10;
 
     sealed interface Result {}
 
@@ -56,17 +62,25 @@ final class TraitsReader {
         return read(first, 1, 1);
     }
 
+    /// Reads some records only for the [HeaderMonitor].
+    void sample(long first) {
+        var _ = read(first, SAMPLE_RECORDS, SAMPLE_BYTES);
+    }
+
     private Promise<Result> read(long first, int maxRecords, int maxBytes) {
         return source.visible().read(first, maxBytes).flatMap(read -> switch (read) {
             case VisibleRecords.Missing(var result) -> Promise.completed(new Missing(result));
             case VisibleRecords.Batches batches -> {
-                var parser = new Parser(first, maxRecords, source.settings().ttlMs());
+                var parser = new Parser(first, maxRecords);
                 var parsing = source.context()
                         .coldReads()
                         .run(source.shard(), () -> parser.parse(batches), CORRUPT)
-                        .orElseGet(() -> Promise.completed(new Missing(new AcquireResult.Nothing(BUSY_DELAY_NS))));
+                        .orElseGet(() -> {
+                            batches.release();
+                            return Promise.completed(new Missing(new AcquireResult.Nothing(BUSY_DELAY_NS)));
+                        });
                 yield parsing.map(result -> {
-                    batches.release();
+                    source.headers().onSeen(parser.ignored);
                     return result;
                 });
             }
@@ -76,16 +90,17 @@ final class TraitsReader {
     /// Runs on a file thread.
     private final class Parser {
         private final int maxRecords;
-        private final long ttlMs;
+        private final DeliverySettings settings = source.settings();
+        private final long wallMs = source.context().clock().wallMs();
+        private final Set<IgnoredHeader> ignored = EnumSet.noneOf(IgnoredHeader.class);
         private final List<RecordTraits> records = new ArrayList<>();
         private long firstTimeMs = DeliveryCounts.NO_TIME;
         private long end;
 
         /// @param first the first batch may begin before it
-        private Parser(long first, int maxRecords, long ttlMs) {
+        private Parser(long first, int maxRecords) {
             this.end = first;
             this.maxRecords = maxRecords;
-            this.ttlMs = ttlMs;
         }
 
         private Result parse(VisibleRecords.Batches batches) {
@@ -100,6 +115,9 @@ final class TraitsReader {
                 }
             } catch (IOException e) {
                 LOG.warn("partition {} cannot be read at offset {}", source.partition(), end, e);
+            } finally {
+                // here, because nothing waits for a sample: its loop may have stopped
+                batches.release();
             }
             return end > first ? new Found(records, end, firstTimeMs) : CORRUPT;
         }
@@ -127,7 +145,9 @@ final class TraitsReader {
                     record.offset(),
                     DeliveryHeaders.keyHash(record.key()),
                     DeliveryHeaders.priority(record),
-                    TimeToLive.expiresAtMs(record, ttlMs)));
+                    DeliveryHeaders.expiresAtMs(record, settings),
+                    settings.holdsDelayed() ? DeliveryHeaders.dueAtMs(record, wallMs) : RecordTraits.DUE));
+            DeliveryHeaders.findIgnored(record, settings, wallMs, ignored);
             end = record.offset() + 1;
         }
 

@@ -11,6 +11,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.ClientState;
 import io.millrace.model.record.LogRecord;
+import io.millrace.queue.delay.DelayedQueries;
 import io.millrace.replica.PerShard;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
@@ -77,6 +78,11 @@ public final class ShareCoordinator {
     /// The state of all share groups, wherever it is.
     public ShareStateStore stateStore() {
         return new RemoteShareStateStore(clients::of);
+    }
+
+    /// Its requests are rare and may be slow, like those for dead letters.
+    public KeyOrderCheck keyOrderCheck(DelayedQueries delayed) {
+        return new KeyOrderCheck(stateStore(), delayed, deadLetterClients::of);
     }
 
     /// Writes records to the dead-letter topics of their groups.

@@ -1,0 +1,267 @@
+package io.millrace.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.cli.CliRun;
+import io.millrace.cli.command.ExitCode;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Queues lose, repeat and reorder no jobs, whatever rights their users have and in whatever order they start.
+@Tag("nightly")
+@MillraceOnly("Kafka has no queues")
+class QueueSafetyScenario {
+
+    private static final String OPEN = "127.0.0.1:" + Ports.free();
+    private static ChildProcess node;
+    private static HttpApi root;
+    private static HttpApi acme;
+    private static HttpApi beta;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        int httpPort = Ports.free();
+        var settings = Files.writeString(directory.resolve("server.properties"), """
+                listeners=PLAINTEXT://%s,SASL_PLAINTEXT://127.0.0.1:%d
+                authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                super.users=User:ANONYMOUS;User:root
+                http.listen=127.0.0.1:%d
+                log.dirs=%s
+                """.formatted(
+                        OPEN, Ports.free(), httpPort, directory.resolve("data")));
+        var command = List.of(Millrace.launcher().toString(), "start", "--config", settings.toString());
+        node = ChildProcess.start("millrace start", directory, command, new Millrace().environment());
+        node.awaitLines("a ready line", lines -> lines.stream().anyMatch(line -> line.contains("ready")));
+        var http = new HttpApi(path -> URI.create("http://127.0.0.1:" + httpPort + path), Map.of());
+        for (var user : List.of("root", "acme --prefix acme.", "beta --prefix beta.")) run("user create " + user);
+        root = http.as("root", "a-secret");
+        acme = http.as("acme", "a-secret");
+        beta = http.as("beta", "a-secret");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static String run(String line) {
+        return CliRun.at(OPEN, "a-secret".getBytes(StandardCharsets.UTF_8), line.split(" "))
+                .exits(ExitCode.OK)
+                .out();
+    }
+
+    private static JsonNode post(HttpApi user, int status, String path, String body) {
+        return user.expect(status, "POST", path, body.replace('\'', '"'));
+    }
+
+    private static void write(String topic, String value, String headers) {
+        post(
+                root,
+                201,
+                "topics/" + topic + "/messages",
+                "{'key': 'k', 'value': '%s', 'headers': {%s}}".formatted(value, headers));
+    }
+
+    /// Accepts the next job, and returns its value.
+    private static String work(String queue) {
+        var job = post(root, 200, "share-groups/" + queue + "/receive", "{'wait_ms': 20000}")
+                .at("/messages/0");
+        post(root, 200, "share-groups/" + queue + "/accept", "{'receipt': %s}".formatted(job.get("receipt")));
+        return job.get("value").asText();
+    }
+
+    @Test
+    void aReaderGetsNoQueueForWhichTheTopicWouldNotWait() {
+        run("queue create orders");
+        run("topic view create orders.eu --from orders --where region='EU'");
+        for (var topic : List.of("orders.eu", "orders")) {
+            run("acl allow acme read topic " + topic);
+            post(acme, 409, "queues", "{'name': 'acme.bills', 'topic': '%s'}".formatted(topic));
+        }
+        run("config set retention.consumers=orders,acme.bills --topic orders");
+        post(acme, 201, "queues", "{'name': 'acme.bills', 'topic': 'orders'}");
+    }
+
+    @Test
+    void aReaderHasPrivateDeadLettersAndARefusedDeletionChangesNothing() {
+        run("topic create news");
+        run("acl allow acme read topic news");
+        run("acl allow beta read topic news");
+        var created = post(acme, 201, "queues", "{'name': 'acme.news', 'topic': 'news', 'keep_dead_ms': -1}");
+        assertEquals(
+                "-1",
+                root.get("topics/dlq.acme.news").at("/config/retention.ms").asText());
+        assertTrue(acme.get("dlq/dlq.acme.news").get("dead_letters").isEmpty());
+        assertFalse(beta.get("topics").toString().contains("acme"));
+
+        acme.expect(403, "DELETE", "queues/acme.news", "");
+        assertEquals(created.get("settings"), acme.get("queues/acme.news").get("settings"));
+    }
+
+    @Test
+    void aDeadLetterTopicStaysForAnotherQueue() {
+        run("queue create mails");
+        run("config set errors.deadletterqueue.topic.name=dlq.mails --group mails-v2");
+        for (var request : List.of("DELETE queues/mails", "PATCH queues/mails", "POST queues/mails/purge")) {
+            var words = request.split(" ", -1);
+            assertTrue(root.expect(200, words[0], words[1] + "?dry_run=true", words[0].equals("PATCH") ? "{}" : "")
+                    .has("steps"));
+        }
+        assertTrue(run("queue delete mails --yes").contains("kept topic dlq.mails"));
+    }
+
+    @Test
+    void aHiddenTopicLooksLikeAMissingTopic() {
+        var before = answersAbout("beta.plans");
+        run("topic create beta.plans --partitions 7");
+        assertEquals(before, answersAbout("beta.plans"));
+
+        run("acl allow acme read topic beta.plans");
+        post(acme, 403, "topics/beta.plans/messages?acks=0", "{'value': 'x'}");
+    }
+
+    private static List<JsonNode> answersAbout(String topic) {
+        return """
+                POST topics/@/messages {'value':'x','partition':99}
+                POST topics/@/messages?acks=0 {'value':'x'}
+                POST topics/@/messages [{'value':'x'},{'value':'y'}]
+                GET topics/@/messages
+                GET topics/@/messages?partition=99
+                GET topics/@/messages?group_id=acme.c
+                GET topics/@/search
+                GET topics/@/count
+                GET topics/@/consumers
+                GET topics/@/delayed
+                GET topics/@/why
+                PATCH topics/@ {'num_partitions':2}
+                DELETE topics/@
+                GET dlq/@
+                POST dlq/@/redrive {}
+                POST dlq/@/purge {}
+                POST queues {'name':'acme.q','topic':'@'}
+                POST consumer-groups/acme.c/offsets {'topic':'@','partitions':[{'partition':99,'offset':0}]}
+                POST share-groups/acme.g/receive {'topics':['@']}
+                """.replace("@", topic)
+                .replace('\'', '"')
+                .lines()
+                .map(line -> (line + " ").split(" ", -1))
+                .map(words -> acme.expect(403, words[0], words[1], words[2]))
+                .toList();
+    }
+
+    @Test
+    void anOrderedQueueGrowsAndShortensItsDelayOnlyWithoutJobs() {
+        run("queue create accounts --order key --partitions 1");
+        write("accounts", "first", "");
+        try (var admin = TestTopics.admin(OPEN)) {
+            var growth = admin.createPartitions(Map.of("accounts", NewPartitions.increaseTo(3)))
+                    .all();
+            assertInstanceOf(
+                    PolicyViolationException.class,
+                    assertThrows(ExecutionException.class, growth::get).getCause());
+        }
+        assertEquals("first", work("accounts"));
+        run("queue alter accounts --delay 1h");
+        write("accounts", "second", "");
+        root.expect(409, "PATCH", "topics/accounts", "{\"num_partitions\": 3}");
+        root.expect(400, "PATCH", "queues/accounts", "{\"delay_ms\": 1}");
+        root.expect(400, "PATCH", "topics/accounts", "{\"config\": {\"delivery.delay.ms\": \"soon\"}}");
+
+        run("topic delayed purge accounts --yes");
+        run("queue alter accounts --delay 0");
+        root.expect(200, "PATCH", "topics/accounts", "{\"num_partitions\": 3}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProducerMayStartFirst(boolean isWorkerSecond) {
+        var queue = "early-" + isWorkerSecond;
+        write(queue, "much later", "'deliver-after': '2h'");
+        write(queue, "now", "");
+        write(queue, "soon", "'deliver-after': '3s'");
+        if (isWorkerSecond) assertEquals("now", work(queue));
+        post(root, 201, "queues", "{'name': '%s', 'retries': 2, 'num_partitions': 2}".formatted(queue));
+        if (!isWorkerSecond) assertEquals("now", work(queue));
+        assertEquals("soon", work(queue));
+        assertEquals(2, root.get("queues/" + queue).get("partitions").size());
+        assertEquals(
+                "nothing to change",
+                run("queue create " + queue + " --retries 2 --partitions 2 --dry-run")
+                        .strip());
+    }
+
+    @Test
+    void aTopicThatAnotherGroupReadsIsNotTakenOver() {
+        write("events", "a", "");
+        run("queue create audit --topic events");
+        post(root, 409, "queues", "{'name': 'events'}");
+    }
+
+    @Test
+    void eightInstancesCreateQueuesAtOnce() throws Exception {
+        var creations = new ArrayList<Callable<HttpApi.Response>>();
+        for (int i = 0; i < 8; i++) {
+            var second = "{'name': 'acme.copy%d', 'topic': 'acme.jobs'}".formatted(i);
+            creations.add(() -> {
+                var response = acme.send("POST", "queues", "{\"name\": \"acme.jobs\", \"retries\": 2}");
+                post(acme, 201, "queues", second);
+                return response;
+            });
+        }
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var result : threads.invokeAll(creations))
+                assertEquals(
+                        2,
+                        result.get().json().at("/settings/retries").asInt(),
+                        result.get().toString());
+        }
+        assertEquals(
+                9,
+                root.get("topics/acme.jobs")
+                        .at("/config/retention.consumers")
+                        .asText()
+                        .split(",", -1)
+                        .length);
+    }
+
+    @Test
+    void headersWithoutEffectAreNamedAlsoAfterTheirJobsAreDone() {
+        run("topic create plain");
+        run("queue create plain --topic plain");
+        write("plain", "a", "'priority': '1', 'expire-after': '1h', 'deliver-after': '2h'");
+        work("plain");
+        Await.until(
+                "three headers",
+                () -> root.get("queues/plain").get("ignored_headers").size() == 3);
+        assertTrue(root.get("consumer-groups/plain/why").toString().contains("ignored_header"));
+
+        run("queue create typos --priority --ttl 1d");
+        write("typos", "a", "'priority': 'high', 'expire-after': 'soon'");
+        assertEquals(
+                List.of("invalid_priority", "invalid_ttl"),
+                root.get("queues/typos").get("ignored_headers").findValuesAsText("reason"));
+        assertTrue(run("queue describe typos").contains("no whole number"));
+    }
+}
