@@ -225,6 +225,7 @@ final class ModuleRules {
             Map.entry("org/bouncycastle/", Set.of("certificate/bouncycastle")),
             Map.entry("software/amazon/", Set.of("store/s3", "link/connection/iam")),
             Map.entry("org/apache/hc/", Set.of("store/s3")),
+            Map.entry("org/snakeyaml/", Set.of("cli/apply")),
             Map.entry("picocli/", Set.of("cli")),
             Map.entry("org/apache/commons/compress/", Set.of("dist/packaging")),
             Map.entry("org/tinylog/", Set.of("cli")));

@@ -3,6 +3,8 @@ package io.millrace.cli;
 import io.millrace.cli.acl.AclCommands;
 import io.millrace.cli.activity.ClientCommands;
 import io.millrace.cli.activity.Why;
+import io.millrace.cli.apply.Apply;
+import io.millrace.cli.apply.Export;
 import io.millrace.cli.certificate.CertificateCommands;
 import io.millrace.cli.cluster.ClusterCommands;
 import io.millrace.cli.cluster.DevCluster;
@@ -118,6 +120,8 @@ public final class Main {
         commands.put("config", ConfigCommands::new);
         commands.put("quota", QuotaCommands::new);
         commands.put("acl", AclCommands::new);
+        commands.put("apply", Apply::new);
+        commands.put("export", Export::new);
         commands.put("log", LogCommands::new);
         commands.put("plan", Plan::new);
         commands.put("version", Version::new);

@@ -1,7 +1,11 @@
 package io.millrace.acceptance;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntUnaryOperator;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
@@ -11,19 +15,24 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /// A broker with access control. Anonymous clients may do everything; users log in at a second listener.
 final class TenantBroker implements AutoCloseable {
 
-    private static final String PASSWORD = "a long password";
+    static final String PASSWORD = "a long password";
 
     final BrokerProcess process;
     final HttpApi api;
 
     TenantBroker(Map<String, String> more) {
+        this(more, IntUnaryOperator.identity());
+    }
+
+    /// @param proxy turns the port of the listener for users into the port that it advertises
+    TenantBroker(Map<String, String> more, IntUnaryOperator proxy) {
         var settings = new HashMap<>(more);
         settings.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
         settings.put("super.users", "User:ANONYMOUS");
         settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,DETOUR:SASL_PLAINTEXT");
         settings.put("http.anonymous.ok", "true");
         int logins = Ports.free();
-        process = BrokerProcess.start(settings, new BrokerSetup.Detour(logins, logins));
+        process = BrokerProcess.start(settings, new BrokerSetup.Detour(logins, proxy.applyAsInt(logins)));
         api = HttpApi.of(process);
     }
 
@@ -38,6 +47,13 @@ final class TenantBroker implements AutoCloseable {
         return api.as(name, PASSWORD);
     }
 
+    /// Writes the file for `--command-config` of a user.
+    Path commandConfig(String user, Path directory) throws IOException {
+        return Files.write(
+                directory.resolve(user + ".properties"),
+                settings(user).entrySet().stream().map(Object::toString).toList());
+    }
+
     /// @param user     empty for an anonymous client
     /// @param settings as `name=value`
     KafkaProducer<String, String> producer(String user, String... settings) {
@@ -48,7 +64,7 @@ final class TenantBroker implements AutoCloseable {
         return new KafkaConsumer<>(settings(user, settings), new StringDeserializer(), new StringDeserializer());
     }
 
-    private Map<String, Object> settings(String user, String... more) {
+    Map<String, Object> settings(String user, String... more) {
         var settings = new HashMap<String, Object>();
         settings.put("bootstrap.servers", user.isEmpty() ? process.bootstrap() : process.detourBootstrap());
         settings.put("auto.offset.reset", "earliest");

@@ -62,6 +62,24 @@ public final class AclArguments {
     @Option(names = "--host", paramLabel = "ADDRESS", description = "Only for clients at this address.")
     String host = Acl.ANY_HOST;
 
+    /// The ACLs that a command with these arguments stands for.
+    public static List<Acl> parse(
+            Permission permission,
+            String user,
+            String right,
+            List<String> resource,
+            @Nullable String group,
+            String host)
+            throws CommandException {
+        var arguments = new AclArguments();
+        arguments.user = user;
+        arguments.right = right;
+        arguments.resource = resource;
+        arguments.group = group;
+        arguments.host = host;
+        return arguments.acls(permission);
+    }
+
     /// The ACLs for these arguments.
     List<Acl> acls(Permission permission) throws CommandException {
         var acls = new ArrayList<Acl>();

@@ -8,17 +8,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Formats ACLs in the words of the commands.
-final class AclFormat {
+public final class AclFormat {
 
     private AclFormat() {}
 
     /// The name that the commands use, such as `describe-configs`.
-    static String nameOf(Enum<?> value) {
+    public static String nameOf(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /// The name or prefix in a pattern, as the commands take it: `orders-*` for a prefix.
-    static String nameOf(ResourcePattern resources) {
+    public static String nameOf(ResourcePattern resources) {
         return resources.isPrefix() ? resources.name() + "*" : resources.name();
     }
 

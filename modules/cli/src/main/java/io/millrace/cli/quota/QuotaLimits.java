@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Map;
 
 /// The arguments QUOTA=LIMIT of `quota set`.
-final class QuotaLimits {
+public final class QuotaLimits {
 
     private static final String ACCEPTED = "users and client ids have producer_byte_rate, consumer_byte_rate, "
             + "request_percentage and controller_mutation_rate; IP addresses have connection_creation_rate; topics with "
             + "a common prefix have disk_bytes";
 
-    private static final List<String> NAMES = List.of(
+    public static final List<String> NAMES = List.of(
             "producer_byte_rate",
             "consumer_byte_rate",
             "request_percentage",
@@ -42,7 +42,7 @@ final class QuotaLimits {
     }
 
     /// @param text a number; for bytes it may have a unit
-    private static double parse(String name, String text) throws CommandException {
+    public static double parse(String name, String text) throws CommandException {
         try {
             return Double.parseDouble(text);
         } catch (NumberFormatException _) {

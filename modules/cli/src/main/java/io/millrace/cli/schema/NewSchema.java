@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// The schema that a command sends to the registry, and the subject that it is for.
-final class NewSchema {
+public final class NewSchema {
 
     @Parameters(index = "0", paramLabel = "SUBJECT", description = "For example orders-value.")
     private String subject = "";
@@ -83,7 +83,7 @@ final class NewSchema {
     }
 
     /// The subject may contain colons, the version is after the last one.
-    private static Map<String, @Nullable Object> parse(String reference) throws CommandException {
+    public static Map<String, @Nullable Object> parse(String reference) throws CommandException {
         int equals = reference.indexOf('=');
         int colon = reference.lastIndexOf(':');
         if (equals > 0 && colon > equals + 1 && reference.substring(colon + 1).matches("[0-9]{1,9}"))

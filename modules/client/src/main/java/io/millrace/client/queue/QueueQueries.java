@@ -108,6 +108,11 @@ public final class QueueQueries {
                 settings));
     }
 
+    /// The topics and views that a queue reads.
+    public List<String> topics(String name) throws IOException, InterruptedException {
+        return QueueParts.find(kafka, name).topics();
+    }
+
     /// What holds a share group up.
     public List<QueueStall> stalls(String group) throws IOException, InterruptedException {
         return QueueStall.of(partitions(group));

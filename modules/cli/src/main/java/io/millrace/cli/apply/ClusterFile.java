@@ -1,0 +1,134 @@
+package io.millrace.cli.apply;
+
+import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.ErrorExplanation;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.json.Json;
+import io.millrace.model.UserText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Dump;
+import org.snakeyaml.engine.v2.api.DumpSettings;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+
+/// Reads and writes the YAML of `apply` and `export`.
+final class ClusterFile {
+
+    private static final int MAX_BYTES = 16 << 20;
+
+    /// The library needs stack for each level. A valid file has five levels.
+    private static final int MAX_DEPTH = 20;
+
+    /// Enough for every topic of a large cluster to share its settings.
+    private static final int MAX_ALIASES = 20_000;
+
+    private ClusterFile() {}
+
+    /// The mapping at the top of the file.
+    static Entry read(Path file, InputStream in) throws IOException, CommandException {
+        var text = text(in);
+        try {
+            return parse(file, text);
+        } catch (MarkedYamlEngineException e) {
+            var context =
+                    e.getContextMark().map(mark -> ", %s from line %d".formatted(e.getContext(), mark.getLine() + 1));
+            throw invalid(file, e.getProblemMark(), e.getProblem() + context.orElse(""));
+        } catch (ReaderException e) {
+            long line = text.codePoints()
+                            .takeWhile(each -> each != e.getCodePoint())
+                            .filter(each -> each == '\n')
+                            .count()
+                    + 1;
+            throw CommandException.usage(
+                    "%s, line %d: YAML does not allow the character U+%04X".formatted(file, line, e.getCodePoint()));
+        } catch (YamlEngineException e) {
+            throw CommandException.usage(file + ": " + ErrorExplanation.messageOf(e));
+        }
+    }
+
+    static String text(InputStream in) throws IOException {
+        var bytes = in.readNBytes(MAX_BYTES + 1);
+        if (bytes.length > MAX_BYTES) throw new IOException("it is larger than 16 MiB");
+        return UserText.decode(bytes);
+    }
+
+    private static Entry parse(Path file, String text) throws CommandException {
+        var settings = LoadSettings.builder()
+                .setSchema(new CoreSchema())
+                .setCodePointLimit(MAX_BYTES)
+                .setBufferSize(text.length() + 1)
+                .setMaxAliasesForCollections(MAX_ALIASES)
+                .build();
+        int depth = 0;
+        for (var event : new Parse(settings).parseString(text)) {
+            if (event instanceof CollectionStartEvent) depth++;
+            if (event instanceof CollectionEndEvent) depth--;
+            if (depth > MAX_DEPTH) throw invalid(file, event.getStartMark(), "this is nested too deeply");
+        }
+        Entry top = null;
+        for (var document : new Compose(settings).composeAllFromString(text)) {
+            if (document.getTag().equals(Tag.NULL)) continue;
+            if (top != null)
+                throw invalid(
+                        file,
+                        document.getStartMark(),
+                        "a second document begins; join the documents, or apply two files");
+            top = new Entry(file, document);
+        }
+        if (top == null)
+            throw new CommandException(
+                    ExitCode.USAGE, file + " is empty", "to begin with what exists: millrace export");
+        return top;
+    }
+
+    private static CommandException invalid(Path file, Optional<Mark> mark, String problem) {
+        return CommandException.usage(place(file, mark) + ": " + problem);
+    }
+
+    /// As in `cluster.yaml, line 7`.
+    static String place(Path file, Optional<Mark> mark) {
+        return file + mark.map(found -> ", line " + (found.getLine() + 1)).orElse("");
+    }
+
+    /// @param tree of maps, lists and single values
+    static String write(Object tree) {
+        var settings = DumpSettings.builder()
+                .setSchema(new CoreSchema())
+                .setDefaultFlowStyle(FlowStyle.BLOCK)
+                .setIndicatorIndent(2)
+                .setIndentWithIndicator(true)
+                .setSplitLines(false)
+                .setDereferenceAliases(true)
+                .build();
+        return new Dump(settings).dumpToString(tree);
+    }
+
+    /// An entry without the fields that are null or empty.
+    static Map<String, @Nullable Object> entry(@Nullable Object... namesAndValues) {
+        var entry = Json.object(namesAndValues);
+        entry.values().removeIf(value -> value == null || value.equals(Map.of()) || value.equals(List.of()));
+        return entry;
+    }
+
+    /// A value that needs no quotes if it is a whole number or a flag.
+    static Object plain(String value) {
+        if (value.equals("true") || value.equals("false")) return Boolean.valueOf(value);
+        return value.matches("0|-?[1-9][0-9]{0,17}") ? Long.valueOf(value) : value;
+    }
+}

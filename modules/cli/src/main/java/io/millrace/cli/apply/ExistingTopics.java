@@ -1,0 +1,129 @@
+package io.millrace.cli.apply;
+
+import io.millrace.client.RequestSender;
+import io.millrace.client.config.Setting;
+import io.millrace.client.link.LinkRequests;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
+import io.millrace.client.queue.NewQueue;
+import io.millrace.client.queue.QueueQueries;
+import io.millrace.client.topic.TopicMetadata;
+import io.millrace.client.topic.ViewDefinition;
+import io.millrace.config.TopicSettings;
+import io.millrace.model.access.Operation;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/// The topics, views and queues that the user may see, before the first change.
+final class ExistingTopics {
+
+    /// The topics of the cluster and its tools, dead-letter topics, and the topics of Kafka Streams.
+    private static final Pattern AUTOMATIC = Pattern.compile(
+            "_.*|dlq\\..*|.*-(changelog|repartition|subscription-(registration|response)-.*topic)",
+            Pattern.CASE_INSENSITIVE);
+
+    private final RequestSender kafka;
+    private final SortedMap<String, MetadataResponseTopic> topics = new TreeMap<>();
+    private final Map<String, List<Setting>> settings;
+
+    /// The topics of each share group. Null until it is needed.
+    private @Nullable SortedMap<String, List<String>> shareGroups;
+
+    ExistingTopics(RequestSender kafka) throws IOException, InterruptedException {
+        this.kafka = kafka;
+        for (var topic : TopicMetadata.all(kafka)) if (!topic.isInternal()) topics.put(topic.name(), topic);
+        this.settings = Setting.ofTopics(kafka, topics.keySet(), null);
+    }
+
+    boolean has(String topic) {
+        return topics.containsKey(topic);
+    }
+
+    int partitions(String topic) {
+        return Objects.requireNonNull(topics.get(topic)).partitions().size();
+    }
+
+    /// A partition that moves has more replicas for a while, so the setting counts, or else the lowest number.
+    int replicas(String topic) throws IOException, InterruptedException {
+        var factor = Setting.valueIn(settings(topic), TopicSettings.REPLICATION_FACTOR);
+        if (factor.matches("[0-9]+")) return Integer.parseInt(factor);
+        return Objects.requireNonNull(topics.get(topic)).partitions().stream()
+                .mapToInt(partition -> partition.replicaNodes().size())
+                .min()
+                .orElse(0);
+    }
+
+    /// The settings of the topic itself, without its number of replicas.
+    SortedMap<String, String> config(String topic) throws IOException, InterruptedException {
+        var own = new TreeMap<String, String>();
+        for (var setting : settings(topic))
+            if (setting.source().equals(Setting.TOPIC) && setting.value() != null)
+                own.put(setting.name(), setting.value());
+        own.remove(TopicSettings.REPLICATION_FACTOR.name());
+        return own;
+    }
+
+    Optional<ViewDefinition> view(String topic) throws IOException, InterruptedException {
+        return has(topic) ? ViewDefinition.in(settings(topic)) : Optional.empty();
+    }
+
+    /// The topic that has the records, as far as the user may know.
+    String sourceOf(String topic) {
+        return ViewDefinition.in(settings.getOrDefault(topic, List.of()))
+                .map(ViewDefinition::source)
+                .orElse(topic);
+    }
+
+    Set<String> names() {
+        return topics.keySet();
+    }
+
+    /// The topics and views that `export` writes and `--prune` deletes. Mirrors belong to their links.
+    List<String> managed() throws IOException, InterruptedException {
+        var names = new TreeSet<>(topics.keySet());
+        names.removeIf(AUTOMATIC.asMatchPredicate());
+        // a tenant may not see links
+        if (PermissionCheck.missing(kafka, List.of(Permission.onCluster(Operation.DESCRIBE)))
+                .isEmpty())
+            for (var link : new LinkRequests(kafka).list())
+                for (var mirror : link.mirrors()) if (!mirror.state().isDetached()) names.remove(mirror.topic());
+        return List.copyOf(names);
+    }
+
+    SortedMap<String, List<String>> shareGroups() throws IOException, InterruptedException {
+        if (shareGroups != null) return shareGroups;
+        var found = new TreeMap<String, List<String>>();
+        var queries = new QueueQueries(kafka);
+        for (var name : queries.names()) found.put(name, queries.topics(name));
+        shareGroups = found;
+        return found;
+    }
+
+    Optional<NewQueue> queue(String name) throws IOException, InterruptedException {
+        return new QueueQueries(kafka).definition(name);
+    }
+
+    /// Whether the queue of this name has the topic as its own.
+    boolean isOfQueue(String topic) throws IOException, InterruptedException {
+        return shareGroups().containsKey(topic)
+                && queue(topic).filter(queue -> queue.topic() == null).isPresent();
+    }
+
+    private List<Setting> settings(String topic) throws IOException, InterruptedException {
+        var found = settings.get(topic);
+        if (found != null) return found;
+        throw TopicMetadata.refusal(
+                kafka, Errors.TOPIC_AUTHORIZATION_FAILED, topic, "topic " + topic, Operation.DESCRIBE_CONFIGS);
+    }
+}

@@ -1,0 +1,78 @@
+package io.millrace.cli.apply;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.schema.RegistryOptions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `millrace export`: prints the file that `apply` reads.
+@Command(
+        name = "export",
+        description = "Print the topics, queues, views, schemas, users, ACLs and quotas as a YAML file for apply.",
+        footer = {"", "Example: millrace export > cluster.yaml", "JSON: the same tree, which apply reads too."})
+public final class Export extends AdminCommand {
+
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "LIST",
+            description = "Only these lists, such as topics,queues.")
+    private List<String> lists = new ArrayList<>(Apply.LISTS);
+
+    @Mixin
+    private final RegistryOptions registry = new RegistryOptions();
+
+    private @Nullable ExistingTopics topics;
+
+    @Override
+    public void validate() throws CommandException {
+        if (!Apply.LISTS.containsAll(lists))
+            throw CommandException.usage("--only takes: " + String.join(", ", Apply.LISTS));
+    }
+
+    /// Prints nothing unless all lists are complete: `apply --prune` would delete what is missing.
+    @Override
+    public int execute(Admin admin) throws Exception {
+        var tree = new LinkedHashMap<String, Object>();
+        for (var list : lists) {
+            try {
+                tree.put(list, entries(list, admin));
+            } finally {
+                if (!tree.containsKey(list))
+                    note("the %s cannot be exported; --only selects other lists".formatted(list));
+            }
+        }
+        if (json) print(tree);
+        else ClusterFile.write(tree).lines().forEach(out()::println);
+        return ExitCode.OK;
+    }
+
+    private ExistingTopics topics() throws Exception {
+        if (topics == null) topics = new ExistingTopics(kafka());
+        return topics;
+    }
+
+    private List<?> entries(String list, Admin admin) throws Exception {
+        return switch (list) {
+            case "topics" -> TopicEntry.export(topics());
+            case "views" -> ViewEntry.export(topics());
+            case "queues" -> QueueEntry.export(topics());
+            case "users" -> UserSection.export(kafka());
+            case "acls" -> AclSection.export(kafka());
+            case "quotas" -> QuotaSection.export(kafka());
+            default -> {
+                try (var schemas = registry.connect(context(), admin)) {
+                    yield SchemaSection.export(schemas);
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,179 @@
+package io.millrace.cli.apply;
+
+import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.DurationFormat;
+import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.plan.Step;
+import io.millrace.client.queue.NewQueue;
+import io.millrace.client.queue.QueueChanges;
+import io.millrace.client.queue.QueueCreation;
+import io.millrace.client.queue.QueueSettings;
+import io.millrace.client.topic.CreateTopics;
+import io.millrace.client.topic.TopicSpec;
+import io.millrace.config.ConfigKey;
+import io.millrace.config.TopicSettings;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A queue in the file. Its fields are the options of `queue create`.
+///
+/// @param topic describes the queue's own topic
+record QueueEntry(NewQueue queue, TopicEntry topic) {
+
+    private static final List<String> FIELDS = List.of(
+            "name",
+            "topic",
+            "partitions",
+            "replicas",
+            "config",
+            "retries",
+            "backoff",
+            "max-backoff",
+            "order",
+            "priority",
+            "lock",
+            "ttl",
+            "delay",
+            "keep-dead");
+
+    /// The settings that a queue gives its topic.
+    private static final List<String> QUEUE_SETTINGS = Stream.of(
+                    TopicSettings.CLEANUP_POLICY,
+                    TopicSettings.RETENTION_CONSUMERS,
+                    TopicSettings.RETENTION,
+                    TopicSettings.RETENTION_BYTES,
+                    TopicSettings.DELIVERY_DELAY,
+                    TopicSettings.DELIVERY_DELAY_MS,
+                    TopicSettings.DELIVERY_TTL)
+            .map(ConfigKey::name)
+            .toList();
+
+    private static final String FOREVER = "forever";
+
+    static QueueEntry of(Entry entry) throws CommandException {
+        entry.allow(FIELDS);
+        var topic = TopicEntry.of(entry);
+        for (var field : List.of("partitions", "replicas", "config", "ttl", "delay"))
+            if (entry.has("topic") && entry.has(field))
+                throw entry.invalid(
+                        field, "%s belongs to topic %s and all its groups".formatted(field, entry.text("topic")));
+        for (var setting : QUEUE_SETTINGS)
+            if (topic.config().containsKey(setting))
+                throw entry.invalid("config", "a queue sets %s itself".formatted(setting));
+        var retries = entry.count("retries", Short.MAX_VALUE);
+        var settings = new QueueSettings(
+                retries == null ? null : Long.valueOf(retries),
+                entry.parsed("backoff", QueueEntry::millis),
+                entry.parsed("max-backoff", QueueEntry::millis),
+                entry.oneOf("order", List.of("key", "none")),
+                entry.flag("priority"),
+                entry.parsed("lock", QueueEntry::millis),
+                entry.parsed("ttl", QueueEntry::limit),
+                entry.parsed("delay", QueueEntry::millis),
+                entry.parsed("keep-dead", QueueEntry::limit));
+        return new QueueEntry(
+                new NewQueue(topic.name(), entry.text("topic"), topic.partitions(), topic.replicas(), settings), topic);
+    }
+
+    boolean hasOwnTopic() {
+        return queue.topic() == null;
+    }
+
+    /// @param earlier may create the topic that the queue reads
+    Plan plan(RequestSender kafka, ExistingTopics existing, Plan earlier) throws Exception {
+        var ofTopic = hasOwnTopic() && existing.has(queue.name()) ? topic.plan(kafka, existing) : Plan.of();
+        var present = existing.queue(queue.name());
+        if (present.filter(found -> Objects.equals(found.topic(), queue.topic()))
+                .isPresent()) return ofTopic.then(QueueChanges.plan(kafka, queue.name(), queue.settings()));
+        var creation = QueueCreation.plan(kafka, queue, earlier);
+        return ofTopic.then(
+                new Plan(creation.steps().stream().map(this::withConfig).toList(), creation.warnings()));
+    }
+
+    private Step withConfig(Step step) {
+        if (!(step instanceof CreateTopics(var created))
+                || !created.getFirst().name().equals(queue.name())) return step;
+        var config = new TreeMap<String, @Nullable String>(created.getFirst().config());
+        config.putAll(topic.config());
+        return new CreateTopics(new TopicSpec(queue.name(), queue.partitions(), queue.replicas(), config));
+    }
+
+    /// The settings of a queue's topic that no field of the queue stands for.
+    static Map<String, String> furtherConfig(ExistingTopics existing, String topic)
+            throws IOException, InterruptedException {
+        var config = existing.config(topic);
+        QUEUE_SETTINGS.forEach(config::remove);
+        return config;
+    }
+
+    static List<?> export(ExistingTopics existing) throws IOException, InterruptedException {
+        var entries = new ArrayList<Object>();
+        for (var name : existing.shareGroups().keySet()) {
+            var queue = existing.queue(name).orElse(null);
+            if (queue == null) continue;
+            var settings = queue.settings();
+            entries.add(ClusterFile.entry(
+                    "name",
+                    name,
+                    "topic",
+                    queue.topic(),
+                    "partitions",
+                    queue.partitions(),
+                    "replicas",
+                    queue.topic() == null ? existing.replicas(name) : null,
+                    "retries",
+                    settings.retries(),
+                    "backoff",
+                    time(settings.backoffMs()),
+                    "max-backoff",
+                    time(settings.maxBackoffMs()),
+                    "order",
+                    settings.order(),
+                    "priority",
+                    settings.priority(),
+                    "lock",
+                    time(settings.lockMs()),
+                    "ttl",
+                    time(settings.ttlMs()),
+                    "delay",
+                    time(settings.delayMs()),
+                    "keep-dead",
+                    time(settings.deadRetentionMs()),
+                    "config",
+                    queue.topic() == null ? TopicEntry.export(furtherConfig(existing, name)) : null));
+        }
+        return entries;
+    }
+
+    private static long millis(String time) {
+        return DurationFormat.parse(time).toMillis();
+    }
+
+    private static long limit(String time) {
+        return time.equals(FOREVER) ? QueueSettings.UNLIMITED : millis(time);
+    }
+
+    /// The exact time, such as `1h30m`.
+    static @Nullable String time(@Nullable Long millis) {
+        if (millis == null) return null;
+        if (millis <= 0) return millis == 0 ? "0s" : FOREVER;
+        var time = Duration.ofMillis(millis);
+        return Stream.of(
+                        time.toDays() + "d",
+                        time.toHoursPart() + "h",
+                        time.toMinutesPart() + "m",
+                        time.toSecondsPart() + "s",
+                        time.toMillisPart() + "ms")
+                .filter(part -> !part.startsWith("0"))
+                .collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,133 @@
+package io.millrace.cli.apply;
+
+import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.client.RequestSender;
+import io.millrace.client.config.ChangeSettings;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.CreateTopics;
+import io.millrace.client.topic.TopicChange;
+import io.millrace.client.topic.TopicSpec;
+import io.millrace.config.TopicSettings;
+import io.millrace.config.ViewSettings;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A topic in the file, or the topic of a queue in the file.
+record TopicEntry(
+        Entry entry,
+        String name,
+        @Nullable Integer partitions,
+        @Nullable Integer replicas,
+        SortedMap<String, String> config) {
+
+    static final List<String> FIELDS = List.of("name", "partitions", "replicas", "config");
+
+    private static final String CONSUMERS = TopicSettings.RETENTION_CONSUMERS.name();
+    private static final int MAX_PARTITIONS = 1_000_000;
+
+    static TopicEntry of(Entry entry) throws CommandException {
+        var config = entry.settings("config");
+        if (config.containsKey(TopicSettings.REPLICATION_FACTOR.name()))
+            throw entry.invalid("config", "use the field replicas instead of the setting replication.factor");
+        if (config.containsKey(ViewSettings.SOURCE.name()))
+            throw entry.invalid("config", "a view belongs in the list views");
+        return new TopicEntry(
+                entry,
+                entry.required("name"),
+                entry.count("partitions", MAX_PARTITIONS),
+                entry.count("replicas", Short.MAX_VALUE),
+                config);
+    }
+
+    /// Whether the topic is to delete the records that certain groups have consumed.
+    boolean namesConsumers() {
+        var consumers = items(config.getOrDefault(CONSUMERS, ""));
+        return !consumers.isEmpty() && !consumers.contains(TopicSettings.ALL_CONSUMERS);
+    }
+
+    /// The same topic, which also keeps its records for these queues.
+    TopicEntry keptFor(Collection<String> queues) {
+        var consumers = items(config.getOrDefault(CONSUMERS, ""));
+        consumers.addAll(queues);
+        var changed = new TreeMap<>(config);
+        changed.put(CONSUMERS, String.join(",", consumers));
+        return new TopicEntry(entry, name, partitions, replicas, changed);
+    }
+
+    Plan plan(RequestSender kafka, ExistingTopics existing) throws Exception {
+        if (!existing.has(name)) return Plan.of(new CreateTopics(new TopicSpec(name, partitions, replicas, config)));
+        if (existing.view(name).isPresent())
+            throw new CommandException(
+                    ExitCode.FAILED, name + " exists, and is a view", "delete the view first, or choose another name");
+        var present = existing.config(name);
+        var changed = new TreeMap<>(config);
+        changed.entrySet().removeIf(setting -> isSame(setting.getValue(), present.get(setting.getKey())));
+        return TopicChange.plan(
+                kafka,
+                new TopicSpec(
+                        name,
+                        Objects.equals(partitions, existing.partitions(name)) ? null : partitions,
+                        Objects.equals(replicas, existing.replicas(name)) ? null : replicas,
+                        changed));
+    }
+
+    /// Resets the settings that the entry lacks.
+    Plan prune(Set<String> present) {
+        var resets = new TreeMap<String, @Nullable String>();
+        for (var setting : present) if (!config.containsKey(setting)) resets.put(setting, null);
+        return resets.isEmpty() ? Plan.of() : Plan.of(ChangeSettings.ofTopic(name, resets));
+    }
+
+    /// The cluster describes numbers, flags and lists in its own spelling.
+    static boolean isSame(String wanted, @Nullable String present) {
+        if (present == null) return false;
+        if (present.equals("true") || present.equals("false")) return present.equalsIgnoreCase(wanted.strip());
+        try {
+            return new BigDecimal(wanted.strip()).compareTo(new BigDecimal(present.strip())) == 0;
+        } catch (NumberFormatException _) {
+            return items(wanted).equals(items(present));
+        }
+    }
+
+    private static Set<String> items(String list) {
+        return Arrays.stream(list.split(",", -1))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    static List<?> export(ExistingTopics existing) throws IOException, InterruptedException {
+        var entries = new ArrayList<Object>();
+        for (var name : existing.managed())
+            if (existing.view(name).isEmpty() && !existing.isOfQueue(name))
+                entries.add(ClusterFile.entry(
+                        "name",
+                        name,
+                        "partitions",
+                        existing.partitions(name),
+                        "replicas",
+                        existing.replicas(name),
+                        "config",
+                        export(existing.config(name))));
+        return entries;
+    }
+
+    static Map<String, Object> export(Map<String, String> config) {
+        var values = new TreeMap<String, Object>();
+        config.forEach((setting, value) -> values.put(setting, ClusterFile.plain(value)));
+        return values;
+    }
+}

@@ -1,0 +1,176 @@
+package io.millrace.cli.apply;
+
+import io.millrace.cli.command.CommandException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.queue.QueueDeletion;
+import io.millrace.client.topic.CreateTopics;
+import io.millrace.client.topic.DeleteTopics;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The lists `topics`, `views` and `queues`, which refer to each other.
+final class TopicSection implements Section {
+
+    private final Entry top;
+    private final List<TopicEntry> topics = new ArrayList<>();
+    private final Map<String, ViewEntry> views = new LinkedHashMap<>();
+    private final Map<String, QueueEntry> queues = new LinkedHashMap<>();
+
+    /// All topics and views that the file defines, with the topics of its queues.
+    private final Set<String> defined = new HashSet<>();
+
+    /// Null if the file has none of the lists.
+    private @Nullable ExistingTopics state;
+
+    TopicSection(Entry top) throws CommandException {
+        this.top = top;
+        var names = new HashMap<String, Entry>();
+        for (var entry : top.entries("topics")) {
+            entry.allow(TopicEntry.FIELDS);
+            topics.add(TopicEntry.of(entry));
+            define(entry, names);
+        }
+        for (var entry : top.entries("views")) {
+            var view = ViewEntry.of(entry);
+            views.put(view.name(), view);
+            define(entry, names);
+        }
+        for (var entry : top.entries("queues")) {
+            var queue = QueueEntry.of(entry);
+            if (queues.put(queue.queue().name(), queue) != null)
+                throw entry.invalid(
+                        "queue %s is listed twice".formatted(queue.queue().name()));
+            if (queue.hasOwnTopic()) define(entry, names);
+        }
+    }
+
+    /// The cluster refuses names that differ only in `.` and `_`.
+    private void define(Entry entry, Map<String, Entry> names) throws CommandException {
+        var name = entry.required("name");
+        var other = names.put(name.replace('.', '_'), entry);
+        if (other != null)
+            throw entry.invalid(
+                    "the name %s is taken by %s (%s)".formatted(name, other.required("name"), other.place()));
+        defined.add(name);
+    }
+
+    @Override
+    public void plan(Changes changes) throws Exception {
+        if (!top.has("topics") && !top.has("views") && !top.has("queues")) return;
+        var kafka = changes.kafka();
+        var existing = new ExistingTopics(kafka);
+        state = existing;
+        for (var topic : topics)
+            changes.add(
+                    topic.entry(),
+                    () -> (topic.namesConsumers() ? topic.keptFor(queuesOf(topic.name(), existing)) : topic)
+                            .plan(kafka, existing));
+        for (var queue : queues.values())
+            if (queue.hasOwnTopic())
+                changes.add(queue.topic().entry(), () -> queue.plan(kafka, existing, changes.plan()));
+        for (var view : views.values()) {
+            var source = view.view().source();
+            changes.add(
+                    view.entry(), () -> view.plan(existing, defined.contains(source) && !views.containsKey(source)));
+        }
+        var newViews = views.values().stream()
+                .filter(view -> !existing.has(view.name()))
+                .map(view -> view.view().named(view.name()))
+                .toList();
+        var earlier = changes.plan().then(Plan.of(new CreateTopics(newViews)));
+        for (var queue : queues.values())
+            if (!queue.hasOwnTopic()) changes.add(queue.topic().entry(), () -> queue.plan(kafka, existing, earlier));
+    }
+
+    /// The queues of the file and of the cluster that read a topic or its views. They would lose jobs if the file
+    /// replaced `retention.consumers` without them.
+    private List<String> queuesOf(String topic, ExistingTopics existing) throws IOException, InterruptedException {
+        var readers = new TreeMap<>(existing.shareGroups());
+        queues.forEach((name, queue) -> readers.put(
+                name,
+                Stream.concat(
+                                readers.getOrDefault(name, List.of()).stream(),
+                                Stream.of(queue.queue().topicName()))
+                        .toList()));
+        readers.values()
+                .removeIf(read ->
+                        read.stream().noneMatch(each -> sourceOf(each, existing).equals(topic)));
+        return List.copyOf(readers.keySet());
+    }
+
+    private String sourceOf(String topic, ExistingTopics existing) {
+        var view = views.get(topic);
+        return view == null ? existing.sourceOf(topic) : view.view().source();
+    }
+
+    @Override
+    public void prune(Changes changes) throws Exception {
+        var existing = state;
+        if (existing == null) return;
+        var deleted = new TreeSet<String>();
+        var keptGroups = new TreeMap<>(existing.shareGroups());
+        for (var group : existing.shareGroups().entrySet()) {
+            var name = group.getKey();
+            // an interrupted deletion leaves a group without topics
+            if (!top.has("queues")
+                    || queues.containsKey(name)
+                    || (existing.queue(name).isEmpty() && !group.getValue().isEmpty())) continue;
+            var deletion = QueueDeletion.prepare(changes.kafka(), name);
+            changes.add(deletion.plan());
+            deleted.addAll(deletion.deletedTopics());
+            keptGroups.remove(name);
+        }
+        var ofQueues = Set.copyOf(deleted);
+        for (var name : existing.managed())
+            if (!defined.contains(name)
+                    && top.has(existing.view(name).isPresent() ? "views" : "topics")
+                    && !(keptGroups.containsKey(name) && existing.isOfQueue(name))) deleted.add(name);
+        requireUnused(deleted, keptGroups, existing);
+        var others = deleted.stream()
+                .filter(name -> !ofQueues.contains(existing.sourceOf(name)))
+                .toList();
+        if (!others.isEmpty()) changes.add(Plan.of(new DeleteTopics(others)));
+        pruneSettings(changes, existing);
+    }
+
+    private void pruneSettings(Changes changes, ExistingTopics existing) throws Exception {
+        var all = new ArrayList<>(topics);
+        for (var queue : queues.values()) if (queue.hasOwnTopic()) all.add(queue.topic());
+        for (var topic : all) {
+            var name = topic.name();
+            if (!existing.has(name)) continue;
+            boolean isOfQueue = queues.containsKey(name) || existing.isOfQueue(name);
+            changes.add(topic.prune(
+                    (isOfQueue ? QueueEntry.furtherConfig(existing, name) : existing.config(name)).keySet()));
+        }
+    }
+
+    /// Nothing that stays may lose its records.
+    private void requireUnused(Set<String> deleted, Map<String, List<String>> keptGroups, ExistingTopics existing)
+            throws CommandException {
+        var users = new HashMap<String, String>();
+        for (var name : existing.names())
+            if (!deleted.contains(name)) users.put(existing.sourceOf(name), "view " + name);
+        views.forEach((name, view) -> users.put(view.view().source(), "view " + name));
+        keptGroups.forEach((name, read) -> read.forEach(topic -> users.put(topic, "queue " + name)));
+        queues.forEach((name, queue) -> users.put(queue.queue().topicName(), "queue " + name));
+        for (var name : defined) users.put(name, "the file");
+        for (var topic : deleted)
+            if (users.containsKey(topic))
+                throw new CommandException(
+                        ExitCode.FAILED,
+                        "--prune would delete %s, which %s needs".formatted(topic, users.get(topic)),
+                        "list both in the file, or delete both");
+    }
+}

@@ -1,0 +1,132 @@
+package io.millrace.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.cli.CliRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `millrace apply` and `export`, with the file of the manual.
+@MillraceOnly("Kafka has no queues, views and schemas")
+@Tag("full")
+class ApplyScenario {
+
+    private static final List<String> UNCHANGED = List.of("nothing to change");
+
+    private final TenantBroker broker = new TenantBroker(Map.of());
+
+    @TempDir
+    Path directory;
+
+    private String manual = "";
+
+    @BeforeEach
+    void writeFiles() throws IOException {
+        manual = Files.readString(Path.of("../../docs/apply.md"))
+                .split("```yaml\n", 2)[1]
+                .split("```", 2)[0];
+        Files.writeString(directory.resolve("billing.txt"), "first password\r\n");
+        Files.writeString(
+                directory.resolve("order.avsc"),
+                "{\"type\": \"record\", \"name\": \"Order\", \"fields\": [{\"name\": \"id\", \"type\": \"long\"}]}");
+        broker.createUser("ops");
+        broker.run("acl allow ops administrator");
+    }
+
+    @AfterEach
+    void stop() {
+        broker.close();
+    }
+
+    @Test
+    void aFileIsAppliedOnceAndExported() throws IOException {
+        var empty = broker.run("export");
+        var planned = apply(manual, "--dry-run").exits(0).lines();
+        assertEquals(empty, broker.run("export"));
+        var made = apply(manual).exits(0).lines();
+        assertEquals(
+                planned,
+                made.subList(0, made.size() - 1).stream()
+                        .map(step -> "would " + step)
+                        .toList());
+        assertEquals(UNCHANGED, apply(manual, "--prune").exits(0).lines());
+
+        Files.writeString(directory.resolve("billing.txt"), "second \"password\"");
+        var changed = manual.replace("partitions: 6", "partitions: 8").replace("retries: 5", "retries: 6");
+        assertEquals(
+                List.of(
+                        "change topic orders: partitions 6 -> 8",
+                        "change group jobs: share.delivery.count.limit=7",
+                        "set the password of user billing (SCRAM-SHA-512)",
+                        "applied 3 changes"),
+                apply(changed).exits(0).lines());
+        broker.api.as("billing", "second \"password\"").get("topics/orders");
+        assertEquals(UNCHANGED, apply(changed).exits(0).lines());
+
+        var exported = broker.run("export");
+        assertEquals(UNCHANGED, apply(exported, "--prune").exits(0).lines());
+        assertEquals(
+                UNCHANGED,
+                apply(broker.run("export --json"), "--prune").exits(0).lines());
+        assertEquals(UNCHANGED, apply(empty).exits(0).lines());
+        apply(empty, "--prune").exits(2);
+        assertEquals(exported, broker.run("export"));
+        apply(empty, "--prune", "--yes").exits(0);
+        assertEquals(empty, broker.run("export"));
+        apply(exported.replace("password-env: PASSWORD_BILLING", "password-file: billing.txt"))
+                .exits(0);
+        assertEquals(exported, broker.run("export"));
+    }
+
+    @Test
+    void nothingThatStaysIsHarmed() throws IOException {
+        apply(manual).exits(0);
+        assertRefused("topics:\n- name: new\n- name: bad\n  config: {retention.ms: soon}", "line 3");
+        assertRefused("topics:\n- name: new\n- {name: orders, partitions: 2}", "line 3");
+        assertRefused(
+                "topics: [{name: new}]\nschemas: [{subject: orders-value, type: avro, schema: '\"int\"'}]", "line 2");
+        assertRefused("topics: [{name: new}]\nschemas: [{subject: new-value, type: avro, schema: nonsense}]", "line 2");
+        assertRefused("topics: [{name: new}]\nusers: [{name: shop, password-env: SHOP}]", "SHOP is not set");
+        assertRefused("topics: []", "which view orders.eu needs", "--prune", "--yes");
+        assertRefused("topics: []\nviews: []", "which queue audit needs", "--prune", "--yes");
+        assertRefused("topics: [{name: orders}, {name: jobs}]\nqueues: []", "which the file needs", "--prune", "--yes");
+        broker.run("acl deny ops create topic forbidden");
+        broker.run("acl deny ops create cluster");
+        assertRefused("topics:\n- name: new\n- name: forbidden", "line 3");
+
+        var consumed = "topics: [{name: orders, config: {retention.consumers: billing}}]";
+        apply(consumed).exits(0);
+        assertEquals("billing,audit", broker.run("config get retention.consumers --topic orders"));
+        assertEquals(UNCHANGED, apply(consumed).exits(0).lines());
+    }
+
+    private void assertRefused(String file, String reason, String... options) throws IOException {
+        var before = broker.run("export");
+        var run = apply(file, options);
+        assertNotEquals(0, run.exitCode(), run.out());
+        assertTrue(run.err().contains(reason), run.err());
+        assertEquals(before, broker.run("export"));
+    }
+
+    private CliRun apply(String text, String... options) throws IOException {
+        var file = Files.writeString(directory.resolve("cluster.yaml"), text);
+        var words = Stream.of(
+                "apply",
+                "-f",
+                file.toString(),
+                "--command-config",
+                broker.commandConfig("ops", directory).toString());
+        return CliRun.of(Stream.concat(words, Stream.of(options)).toArray(String[]::new));
+    }
+}
