@@ -35,6 +35,7 @@
     </dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.millrace</groupId><artifactId>certificate</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.millrace</groupId><artifactId>http</artifactId><scope>test</scope></dependency>
     <dependency>
       <groupId>io.millrace</groupId><artifactId>cli</artifactId><version>${project.version}</version>
       <type>test-jar</type><scope>test</scope>

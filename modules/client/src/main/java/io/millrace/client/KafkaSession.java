@@ -4,6 +4,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Optional;
 
 /// Sends the Kafka requests of one client, with its rights and quotas.
 public interface KafkaSession extends RequestSender {
@@ -27,4 +28,9 @@ public interface KafkaSession extends RequestSender {
     /// Whether the client may do this with a topic of the [#image]. The answer may be a second old, so it only decides
     /// what the client is told: the nodes check each request.
     boolean allows(Operation operation, String topic) throws IOException, InterruptedException;
+
+    @Override
+    default Optional<ClusterImage> localImage() {
+        return Optional.of(image());
+    }
 }

@@ -1,6 +1,8 @@
 package io.millrace.client;
 
+import io.millrace.metadata.image.ClusterImage;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /// Sends the Kafka requests of one client to the nodes of a cluster. The command line has no more than this; the
@@ -28,6 +30,11 @@ public interface RequestSender {
     /// The SASL mechanism with which the client logs in, if it does.
     default String saslMechanism() {
         return "PLAIN";
+    }
+
+    /// The newest metadata, if the client is inside a node. It saves requests, but ignores permissions.
+    default Optional<ClusterImage> localImage() {
+        return Optional.empty();
     }
 
     /// Sends a request to a node, and waits for the response. With acks=0 the response is empty.

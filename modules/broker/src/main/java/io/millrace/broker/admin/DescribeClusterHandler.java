@@ -1,11 +1,13 @@
 package io.millrace.broker.admin;
 
 import io.millrace.model.Promise;
+import io.millrace.model.access.Operation;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.ClientEndpoint;
 import io.millrace.request.ReachableNodes;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.ClusterDeleteField;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -43,6 +45,7 @@ public final class DescribeClusterHandler
                     .setRack(node.rack().isEmpty() ? null : node.rack())
                     .setIsFenced(node.isFenced()));
         }
+        boolean mayDelete = ClusterDeleteField.isIn(request) && context.access().allowsInCluster(Operation.DELETE);
         return Promise.completed(new DescribeClusterResponseData()
                 .setClusterId(context.image().clusterId())
                 .setControllerId(ReachableNodes.of(context).controller())
@@ -50,6 +53,7 @@ public final class DescribeClusterHandler
                 .setClusterAuthorizedOperations(
                         request.includeClusterAuthorizedOperations()
                                 ? AuthorizedOperations.ofCluster(context)
+                                        | (mayDelete ? 1 << Operation.DELETE.code() : 0)
                                 : AuthorizedOperations.NOT_REQUESTED));
     }
 }

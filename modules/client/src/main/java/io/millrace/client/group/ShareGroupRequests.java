@@ -4,7 +4,6 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.CoordinatorRequests.Committed;
-import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.GroupDescription.Coordination;
 import io.millrace.client.group.GroupDescription.Member;
@@ -113,6 +112,8 @@ public record ShareGroupRequests(RequestSender kafka, CoordinatorRequests coordi
 
     /// Only a client inside a node knows the feature level.
     private boolean isBeforeShareGroups() {
-        return kafka instanceof KafkaSession session && !session.image().level().includes(ClusterLevel.SHARE_GROUPS);
+        return kafka.localImage()
+                .filter(image -> !image.level().includes(ClusterLevel.SHARE_GROUPS))
+                .isPresent();
     }
 }

@@ -5,7 +5,13 @@ import io.millrace.model.access.ResourceType;
 import org.apache.kafka.common.resource.Resource;
 
 /// An operation on a resource that the ACLs must allow.
-public record Permission(Operation operation, ResourceType type, String name) {
+///
+/// @param orOnCluster whether the same operation on the cluster is enough
+public record Permission(Operation operation, ResourceType type, String name, boolean orOnCluster) {
+
+    public Permission(Operation operation, ResourceType type, String name) {
+        this(operation, type, name, false);
+    }
 
     public static Permission onTopic(Operation operation, String topic) {
         return new Permission(operation, ResourceType.TOPIC, topic);

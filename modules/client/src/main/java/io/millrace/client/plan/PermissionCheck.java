@@ -7,6 +7,7 @@ import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.ResourceType;
+import io.millrace.wire.ClusterDeleteField;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +65,9 @@ public final class PermissionCheck {
                 case CLUSTER -> ofCluster(kafka);
                 default -> throw new IllegalArgumentException("cannot be checked: " + permission);
             };
-            if ((allowed & (1 << permission.operation().code())) == 0) missing.add(permission);
+            int bit = 1 << permission.operation().code();
+            if ((allowed & bit) == 0 && permission.orOnCluster()) allowed = ofCluster(kafka);
+            if ((allowed & bit) == 0) missing.add(permission);
         }
         return missing;
     }
@@ -102,8 +105,9 @@ public final class PermissionCheck {
     }
 
     private static int ofCluster(RequestSender kafka) throws IOException, InterruptedException {
-        var response =
-                kafka.send(Call.of(new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true)));
+        var request = new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true);
+        ClusterDeleteField.add(request);
+        var response = kafka.send(Call.of(request));
         ClientException.check(response.errorCode(), response.errorMessage(), "the cluster");
         return response.clusterAuthorizedOperations();
     }

@@ -6,6 +6,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
+import io.millrace.model.access.ResourceType;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,10 +22,11 @@ public record DeleteTopics(List<String> topics) implements Step {
         return Step.lines("delete topic ", topics);
     }
 
+    /// The permission to delete in the cluster holds for every topic.
     @Override
     public List<Permission> permissions() {
         return topics.stream()
-                .map(topic -> Permission.onTopic(Operation.DELETE, topic))
+                .map(topic -> new Permission(Operation.DELETE, ResourceType.TOPIC, topic, true))
                 .toList();
     }
 

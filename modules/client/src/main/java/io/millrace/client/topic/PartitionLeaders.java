@@ -4,6 +4,7 @@ import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.RequestSender;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
@@ -23,8 +24,12 @@ public final class PartitionLeaders {
 
     /// The partitions by their leader, in the given order. Those without a leader are left out.
     public static Map<Integer, List<Integer>> group(KafkaSession kafka, String topic, Collection<Integer> partitions) {
+        return group(kafka.image(), topic, partitions);
+    }
+
+    private static Map<Integer, List<Integer>> group(ClusterImage image, String topic, Collection<Integer> partitions) {
         var byLeader = new TreeMap<Integer, List<Integer>>();
-        var found = kafka.image().readableTopic(topic);
+        var found = image.readableTopic(topic);
         for (int partition : partitions) {
             int leader = found.flatMap(one -> one.partition(partition))
                     .map(PartitionState::leader)
@@ -38,7 +43,8 @@ public final class PartitionLeaders {
     /// The same for any client. Outside a node, that takes a request.
     public static Map<Integer, List<Integer>> group(RequestSender kafka, String topic, Collection<Integer> partitions)
             throws IOException, InterruptedException {
-        if (kafka instanceof KafkaSession session) return group(session, topic, partitions);
+        var image = kafka.localImage();
+        if (image.isPresent()) return group(image.get(), topic, partitions);
         return TopicMetadata.find(kafka, topic, false).partitions().stream()
                 .filter(each -> each.leaderId() >= 0 && partitions.contains(each.partitionIndex()))
                 .collect(Collectors.groupingBy(
@@ -47,8 +53,9 @@ public final class PartitionLeaders {
     }
 
     public static boolean exists(RequestSender kafka, String topic) throws IOException, InterruptedException {
-        return kafka instanceof KafkaSession session
-                ? session.image().readableTopic(topic).isPresent()
+        var image = kafka.localImage();
+        return image.isPresent()
+                ? image.get().readableTopic(topic).isPresent()
                 : !TopicMetadata.require(kafka, topic).partitions().isEmpty();
     }
 
