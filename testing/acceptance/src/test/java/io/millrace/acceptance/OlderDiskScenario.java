@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -180,6 +182,17 @@ class OlderDiskScenario {
         cluster.run("cluster", "wait", "--timeout", "2m");
         assertEquals(List.of("both"), read("unclean"));
         assertEquals(List.of("both", "only node 2"), read("clean"));
+    }
+
+    @Test
+    @Tag("nightly")
+    void aCloneWaitsForASlowOriginal() {
+        cluster.signal(3, "STOP");
+        var resumed = CompletableFuture.runAsync(
+                () -> cluster.signal(3, "CONT"), CompletableFuture.delayedExecutor(10, TimeUnit.SECONDS));
+        assertCloneIsRefused("is already running at 127.0.0.1");
+        resumed.join();
+        assertNothingIsLost();
     }
 
     private void assertCloneIsRefused(String reason) {

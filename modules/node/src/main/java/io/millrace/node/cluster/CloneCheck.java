@@ -18,8 +18,9 @@ import java.time.Duration;
 /// another address by now.
 final class CloneCheck {
 
-    /// Enough for the first TLS handshake on a busy machine. A start takes this long if the last machine is gone.
-    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+    /// Longer than the connection's own limits for connecting and for the handshake, so that a busy original is not
+    /// taken for a stopped node. If the last machine is gone, the start waits only for the first limit.
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private CloneCheck() {}
 
