@@ -56,6 +56,7 @@ public final class ShareGroupDescribeHandler
                     .add(new Member()
                             .setMemberId(BUSY_WORKERS)
                             .setClientId(BUSY_WORKERS)
+                            .setClientHost("(unknown)")
                             .setMemberEpoch(group.groupEpoch())
                             .setSubscribedTopicNames(assignment.topicPartitions().stream()
                                     .map(TopicPartitions::topicName)

@@ -131,6 +131,7 @@ record QueueParts(
     static ClientException hasWorkers(String name, String change) {
         return new ClientException(new Failure.Conflict(
                 "queue %s cannot be %s while it has workers".formatted(name, change),
-                "stop them first; a worker that uses HTTP counts for about 20 seconds after its last request"));
+                "stop them first; a worker counts while it holds a job, and over HTTP for about 20 seconds"
+                        + " after its last request"));
     }
 }
