@@ -68,6 +68,7 @@ class LeaseTest extends DeliveryNodeTest {
 
         assertEquals(List.of(), ShareMember.acquired(b.send(b.request(0).setMaxWaitMs(0))));
         assertEquals(List.of("0: 0-0 x2"), a.fetch(0));
+        assertEquals(Errors.INVALID_RECORD_STATE, acknowledge("a", DEFAULTS, 0, AcknowledgeType.RELEASE), "relayed");
     }
 
     @Test

@@ -43,6 +43,10 @@ final class DeliveryMembers {
         return session.lease() != null || Long.valueOf(session.id()).equals(sessions.get(session.member()));
     }
 
+    boolean hasSession(String member) {
+        return sessions.containsKey(member);
+    }
+
     void addUnchecked(ShareSession session) {
         unchecked.add(session.id());
     }

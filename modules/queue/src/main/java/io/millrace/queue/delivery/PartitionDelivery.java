@@ -271,6 +271,8 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     /// Applies what a member did with records. Completes with NONE when it is stored, or with Kafka's error.
     Promise<Errors> acknowledge(ShareSession session, List<Acknowledgement> acknowledgements) {
         if (session.lease() != null) {
+            // what a former leader passes on is not meant for the records that the member has got here since
+            if (members.hasSession(session.member())) return Promise.completed(Errors.INVALID_RECORD_STATE);
             // the request may be repeated, and only the state tells that its records are finished
             keepUntilMs = context.nowMs() + KEEP_MS;
             if (state == null) load();

@@ -17,14 +17,14 @@ class QueueMutationTest {
                         "coordinator.sharestate.RecordLock",
                         "remainingMs",
                         new EmptyBody(),
-                        1),
+                        12),
                 new Mutation(
                         "confirm that a dead letter is accepted",
                         "Q7",
                         "coordinator.delivery.InFlightRecords",
                         "isTooLateToAccept",
                         new EmptyBody(),
-                        1),
+                        8),
                 new Mutation(
                         "deliver all records of a key at once",
                         "Q2",
