@@ -97,7 +97,11 @@ final class GroupDescribe extends SingleGroupCommand {
                 .put("assignment_epoch", coordination.epoch() < 0 ? null : coordination.assignmentEpoch())
                 .put("coordinator", coordination.node())
                 .put("total_lag", GroupLag.total(lags).orElse(null))
-                .put("stalls", StallOutput.toJson(stalls))
+                .put(
+                        "stalls",
+                        stalls.stream()
+                                .map(stall -> stall.toJson(FieldNames.CAMEL_CASE))
+                                .toList())
                 .put("members", members.toJson())
                 .put("offsets", lags.stream().map(lag -> toJson(lag, members)).toList());
         if (description.type().equals("streams"))

@@ -1,7 +1,6 @@
 package io.millrace.cli.query;
 
 import io.millrace.client.queue.QueueStall;
-import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,17 +24,5 @@ public final class StallOutput {
             lines.add("             " + stall.reason().advice());
         }
         return lines;
-    }
-
-    /// The same for `--json`.
-    public static List<?> toJson(List<QueueStall> stalls) {
-        return stalls.stream()
-                .map(stall -> Json.object(
-                        "reason", stall.reason().label(),
-                        "topic", stall.topic(),
-                        "partitions", stall.partitions(),
-                        "cause", stall.reason().cause(),
-                        "advice", stall.reason().advice()))
-                .toList();
     }
 }

@@ -1,22 +1,19 @@
 package io.millrace.client.queue;
 
 import io.millrace.client.ClientException;
-import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.ChangeSettings;
-import io.millrace.client.plan.Permission;
+import io.millrace.client.group.DeleteGroup;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.client.topic.DeleteTopics;
 import io.millrace.config.DeadLetterSettings;
-import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes a queue: the topics that it has for itself, and its group with the settings. Other topics stay, but no
@@ -91,26 +88,6 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
         @Override
         public void run(RequestSender kafka) throws IOException, InterruptedException {
             if (!QueueParts.find(kafka, queue).workers().isEmpty()) throw QueueParts.hasWorkers(queue, "deleted");
-        }
-    }
-
-    private record DeleteGroup(String queue) implements Step {
-
-        @Override
-        public String description() {
-            return "delete group " + queue;
-        }
-
-        @Override
-        public List<Permission> permissions() {
-            return List.of(Permission.onGroup(Operation.DELETE, queue));
-        }
-
-        @Override
-        public void run(RequestSender kafka) throws IOException, InterruptedException {
-            var code = new CoordinatorRequests(queue).deleteGroup(kafka);
-            if (code == Errors.NON_EMPTY_GROUP) throw QueueParts.hasWorkers(queue, "deleted");
-            if (code != Errors.GROUP_ID_NOT_FOUND) ClientException.check(code.code(), null, "group " + queue);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.http.rest.group;
 
+import io.millrace.client.FieldNames;
 import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.client.group.DeleteGroup;
 import io.millrace.client.group.GroupCatalog;
@@ -12,6 +13,7 @@ import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.Json;
 import io.millrace.json.JsonOutput;
 import java.io.IOException;
 import java.util.List;
@@ -65,7 +67,10 @@ public final class GroupRoutes {
                     .field("coordinator", coordination.node())
                     .startArray("members");
             for (var member : description.members()) write(member, out);
-            StallWriter.write(stalls, out.endArray());
+            var trees = stalls.stream()
+                    .map(stall -> stall.toJson(FieldNames.SNAKE_CASE))
+                    .toList();
+            out.endArray().jsonField("stalls", Json.toJson(trees));
             out.endObject();
         });
     }
