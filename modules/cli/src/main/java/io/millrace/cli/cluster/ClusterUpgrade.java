@@ -51,8 +51,7 @@ final class ClusterUpgrade extends AdminCommand {
             "Kafka Streams applications can use streams groups",
             "restarted replicas lead only after their logs were compared; unclean.leader.election.enable takes effect",
             "backups restore transactions whole and have delayed records, and deleted topics can be restored",
-            "links resolve their start to offsets and move share groups whole; in active-active, groups of the same name share their offsets",
-            "locks of queues survive a drain, a move and a clean restart");
+            "links resolve their start to offsets and move share groups whole; in active-active, groups of the same name share their offsets");
 
     private static final int UNCLEAN_ELECTIONS_LEVEL = 17;
 

@@ -75,10 +75,7 @@ public enum ClusterLevel {
 
     /// Links store the offsets at which their mirrors begin, and move the whole state of share groups. Older releases
     /// cannot read such links.
-    COMPLETE_CUTOVERS(19),
-
-    /// Queues keep their locks when a partition gets another leader.
-    LONG_JOBS(20);
+    COMPLETE_CUTOVERS(19);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -101,7 +98,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = LONG_JOBS;
+    public static final ClusterLevel NEWEST = COMPLETE_CUTOVERS;
 
     private final short number;
 

@@ -40,7 +40,6 @@ class ClusterLevelTest {
         assertEquals(17, ClusterLevel.VERIFIED_REPLICAS.number());
         assertEquals(18, ClusterLevel.CONSISTENT_BACKUPS.number());
         assertEquals(19, ClusterLevel.COMPLETE_CUTOVERS.number());
-        assertEquals(20, ClusterLevel.LONG_JOBS.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 
