@@ -97,7 +97,7 @@ class AdministrationScenario {
         topic, records, dead letter
         dlq redrive dlq.@
         POST dlq/dlq.@/redrive {}
-        read topic dlq.@, write topic @
+        read topic dlq.@, write topic @, read group dlq.@.redrive
 
         topic, records, dead letter
         dlq purge dlq.@ --yes
@@ -167,6 +167,8 @@ class AdministrationScenario {
         // these would hold for every topic
         broker.run("acl deny operator create cluster");
         broker.run("acl deny operator delete cluster");
+        // a redrive leaves out what its user could have forged
+        broker.run("acl deny operator write topic dlq.*");
     }
 
     @AfterAll

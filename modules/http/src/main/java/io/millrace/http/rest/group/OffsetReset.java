@@ -1,11 +1,13 @@
 package io.millrace.http.rest.group;
 
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.offset.ResetTarget;
 import io.millrace.client.offset.TopicPosition;
-import io.millrace.client.topic.PartitionLeaders;
 import io.millrace.client.topic.PartitionOffsets;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.http.rest.route.DryRun;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
@@ -90,8 +92,10 @@ public final class OffsetReset {
 
     private static List<TopicPartition> partitions(KafkaSession kafka, Wanted wanted)
             throws IOException, InterruptedException {
-        var topic = PartitionLeaders.require(kafka, wanted.topic());
-        if (wanted.partition() >= 0) PartitionLeaders.requirePartition(kafka, topic, wanted.partition());
+        var topic = TopicMetadata.require(kafka, wanted.topic());
+        if (wanted.partition() >= topic.partitions().size())
+            throw new ClientException(
+                    new Failure.NoSuchPartition(topic.name(), topic.partitions().size()));
         return IntStream.range(0, topic.partitions().size())
                 .filter(index -> wanted.partition() < 0 || index == wanted.partition())
                 .mapToObj(index -> new TopicPartition(topic.name(), index))
