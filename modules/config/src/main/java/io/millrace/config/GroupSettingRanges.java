@@ -17,6 +17,12 @@ public final class GroupSettingRanges {
     /// No server allows a larger `share.delivery.count.limit`: the first delivery and 1,000 retries.
     public static final int MAX_DELIVERIES = 1_001;
 
+    /// The largest values for queues, unless the server's limit is set. A queue is known by its own backoff, which
+    /// Kafka
+    /// does not have, so other share groups have Kafka's ranges.
+    private static final Map<String, Integer> MAX_FOR_QUEUES =
+            Map.of("share.record.lock.duration.ms", MAX_LOCK_MS, "share.delivery.count.limit", MAX_DELIVERIES);
+
     /// The range of one setting of a group.
     ///
     /// @param setting the name of the group's setting
@@ -28,9 +34,11 @@ public final class GroupSettingRanges {
             @Nullable ConfigKey<Integer> max) {
 
         /// Why a group cannot have this value, in Kafka's words; empty if it can.
-        private Optional<String> validate(int value, ConfigValues server) {
+        private Optional<String> validate(int value, ConfigValues server, boolean isQueue) {
             int smallest = min == null ? Integer.MIN_VALUE : server.get(min);
             int largest = max == null ? Integer.MAX_VALUE : server.get(max);
+            if (isQueue && max != null && !server.isSet(max.name()))
+                largest = MAX_FOR_QUEUES.getOrDefault(setting, largest);
             if (smallest <= value && value <= largest) return Optional.empty();
             if (min == null) return Optional.of("%s must be less than or equal to %d".formatted(setting, largest));
             if (max == null) return Optional.of("%s must be greater than or equal to %d".formatted(setting, smallest));
@@ -63,13 +71,11 @@ public final class GroupSettingRanges {
             new Range(
                     "share.record.lock.duration.ms",
                     key("group.share.min.record.lock.duration.ms", 15_000, 1_000, 30_000),
-                    key("group.share.max.record.lock.duration.ms", MAX_LOCK_MS, 30_000, MAX_LOCK_MS)
-                            .differsFromKafka("a queue of long jobs needs no restart of the nodes")),
+                    key("group.share.max.record.lock.duration.ms", 60_000, 30_000, MAX_LOCK_MS)),
             new Range(
                     "share.delivery.count.limit",
                     key("group.share.min.delivery.count.limit", 2, 2, 5),
-                    key("group.share.max.delivery.count.limit", MAX_DELIVERIES, 5, MAX_DELIVERIES)
-                            .differsFromKafka("a queue with many retries needs no restart of the nodes")),
+                    key("group.share.max.delivery.count.limit", 10, 5, MAX_DELIVERIES)),
             new Range(
                     "share.partition.max.record.locks",
                     key("group.share.min.partition.max.record.locks", 100, 100, 2_000),
@@ -133,7 +139,8 @@ public final class GroupSettingRanges {
         for (var range : ALL) {
             var text = settings.get(range.setting());
             if (text == null || !changed.contains(range.setting())) continue;
-            var problem = range.validate(Integer.parseInt(text.trim()), server);
+            var problem = range.validate(
+                    Integer.parseInt(text.trim()), server, settings.containsKey(GroupSettings.SHARE_BACKOFF.name()));
             if (problem.isPresent()) return problem;
         }
         for (var times : HEARTBEATS) {
@@ -171,7 +178,11 @@ public final class GroupSettingRanges {
             if (range.min() != null && range.min().doc().isEmpty())
                 keys.add(range.min().doc("The smallest %s that can be set for a group.".formatted(range.setting())));
             if (range.max() != null && range.max().doc().isEmpty())
-                keys.add(range.max().doc("The largest %s that can be set for a group.".formatted(range.setting())));
+                keys.add(range.max()
+                        .doc("The largest %s that can be set for a group.".formatted(range.setting())
+                                + (MAX_FOR_QUEUES.containsKey(range.setting())
+                                        ? " A queue (a group with its own share.retry.backoff.ms) has this limit only if it is set."
+                                        : "")));
         }
         return List.copyOf(keys);
     }

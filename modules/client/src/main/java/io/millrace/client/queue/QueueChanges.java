@@ -5,6 +5,7 @@ import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.plan.Plan;
+import io.millrace.config.GroupSettings;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -21,10 +22,20 @@ public final class QueueChanges {
         QueueLimits.check(kafka, parts.config(), wanted);
         var topic = wanted.topicConfig().isEmpty() ? ResourceConfig.NONE : ownTopic(kafka, parts);
         // the cluster checks a shorter delay against the order that the queue has now
-        return parts.config()
-                .change(wanted.groupConfig(parts.config()))
+        return changeGroup(parts.config(), wanted)
                 .then(topic.change(wanted.topicConfig()))
                 .then(wanted.deadRetentionMs() == null ? Plan.of() : keepDeadLetters(kafka, parts, wanted));
+    }
+
+    /// A group that only its workers have made gets its backoff as an own setting, and with that the limits of a queue.
+    private static Plan changeGroup(ResourceConfig group, QueueSettings wanted) {
+        var config = wanted.groupConfig(group);
+        var plan = group.change(config);
+        var backoff = group.text(GroupSettings.SHARE_BACKOFF);
+        if (plan.steps().isEmpty() || backoff == null || group.ownNames().contains(GroupSettings.SHARE_BACKOFF.name()))
+            return plan;
+        config.putIfAbsent(GroupSettings.SHARE_BACKOFF.name(), backoff);
+        return Plan.of(ChangeSettings.ofGroup(group.name(), config));
     }
 
     private static ResourceConfig ownTopic(RequestSender kafka, QueueParts parts)

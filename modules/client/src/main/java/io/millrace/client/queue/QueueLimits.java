@@ -67,8 +67,11 @@ final class QueueLimits {
     private static void checkRange(RequestSender kafka, ResourceConfig group, Value value, String what)
             throws IOException, InterruptedException {
         var setting = value.key().name();
-        var response =
-                Setting.validate(kafka, group.kind(), group.name(), Map.of(setting, Long.toString(value.wanted())));
+        var response = Setting.validate(
+                kafka,
+                group.kind(),
+                group.name(),
+                Map.of(setting, Long.toString(value.wanted()), GroupSettings.SHARE_BACKOFF.name(), "0"));
         if (response.errorCode() != Errors.INVALID_CONFIG.code()) return;
         var range = GroupSettingRanges.ALL.stream()
                 .filter(each -> each.setting().equals(setting))

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.config.ConfigValues;
+import io.millrace.config.GroupSettingRanges;
 import io.millrace.metadata.controller.ConfigSchema.ConfigError;
 import io.millrace.metadata.image.ConfigResource;
 import java.util.List;
@@ -31,8 +32,8 @@ class GroupSettingsTest {
             share.session.timeout.ms         | 1000  | must be in the range 45000 to 60000 inclusive.
             share.heartbeat.interval.ms      | 1     | must be in the range 5000 to 15000 inclusive.
             share.assignment.interval.ms     | 99999 | must be in the range 0 to 15000 inclusive.
-            share.record.lock.duration.ms    | 1000  | must be in the range 15000 to 43200000 inclusive.
-            share.delivery.count.limit       | 1002  | must be in the range 2 to 1001 inclusive.
+            share.record.lock.duration.ms    | 1000  | must be in the range 15000 to 60000 inclusive.
+            share.delivery.count.limit       | 11    | must be in the range 2 to 10 inclusive.
             share.partition.max.record.locks | 4001  | must be in the range 100 to 4000 inclusive.
             streams.session.timeout.ms       | 60001 | must be in the range 45000 to 60000 inclusive.
             streams.heartbeat.interval.ms    | 1     | must be in the range 5000 to 15000 inclusive.
@@ -70,7 +71,20 @@ class GroupSettingsTest {
                 Map.of("group.consumer.min.session.timeout.ms", "500", "group.share.max.delivery.count.limit", "12");
         assertEquals(Optional.empty(), validate(server, "consumer.session.timeout.ms", "6000"));
         assertEquals(Optional.empty(), validate(server, "share.delivery.count.limit", "11"));
-        assertTrue(validate(server, "share.delivery.count.limit", "13").isPresent());
+    }
+
+    @Test
+    void aQueueExceedsOnlyTheDefaultLimits() {
+        var queue = Map.of(
+                "share.retry.backoff.ms",
+                "1000",
+                "share.delivery.count.limit",
+                "51",
+                "share.record.lock.duration.ms",
+                "7200000");
+        assertEquals(Optional.empty(), GroupSettingRanges.validate(queue, queue.keySet(), ConfigValues.of(Map.of())));
+        var limited = ConfigValues.of(Map.of("group.share.max.delivery.count.limit", "10"));
+        assertTrue(GroupSettingRanges.validate(queue, queue.keySet(), limited).isPresent());
     }
 
     @ParameterizedTest
