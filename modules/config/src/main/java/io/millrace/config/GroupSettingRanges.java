@@ -71,11 +71,11 @@ public final class GroupSettingRanges {
             new Range(
                     "share.record.lock.duration.ms",
                     key("group.share.min.record.lock.duration.ms", 15_000, 1_000, 30_000),
-                    key("group.share.max.record.lock.duration.ms", 60_000, 30_000, MAX_LOCK_MS)),
+                    key("group.share.max.record.lock.duration.ms", 60_000, 30_000, 3_600_000)),
             new Range(
                     "share.delivery.count.limit",
                     key("group.share.min.delivery.count.limit", 2, 2, 5),
-                    key("group.share.max.delivery.count.limit", 10, 5, MAX_DELIVERIES)),
+                    key("group.share.max.delivery.count.limit", 10, 5, 25)),
             new Range(
                     "share.partition.max.record.locks",
                     key("group.share.min.partition.max.record.locks", 100, 100, 2_000),

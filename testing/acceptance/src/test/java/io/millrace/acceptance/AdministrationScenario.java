@@ -37,7 +37,8 @@ import org.junit.jupiter.api.TestInstance;
 class AdministrationScenario {
 
     /// Each operation has four lines: what exists before, the command, the request (`-` if there is no route), and the
-    /// permissions. `@` stands for a new name.
+    /// permissions. `@` stands for a new name. A redrive reports a topic that refuses it for each dead letter, and
+    /// goes on with the others, so its row lacks the permission to write.
     private static final String OPERATIONS = """
         nothing
         topic create @ --partitions 2 --config retention.ms=5000000
@@ -97,7 +98,7 @@ class AdministrationScenario {
         topic, records, dead letter
         dlq redrive dlq.@
         POST dlq/dlq.@/redrive {}
-        read topic dlq.@, write topic @, read group dlq.@.redrive
+        read topic dlq.@, read group dlq.@.redrive
 
         topic, records, dead letter
         dlq purge dlq.@ --yes

@@ -5,6 +5,7 @@ import io.millrace.client.Call;
 import io.millrace.client.UnansweredException;
 import io.millrace.link.bridge.runtime.RabbitBridges;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.access.Operation;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
 import io.millrace.node.cluster.ClusterPeers;
@@ -80,6 +81,11 @@ final class NodeSession implements RabbitBridges.Session {
     @Override
     public InetAddress address() {
         return connection.remoteAddress().getAddress();
+    }
+
+    @Override
+    public boolean allows(Operation operation, String topic) {
+        return true;
     }
 
     @Override
