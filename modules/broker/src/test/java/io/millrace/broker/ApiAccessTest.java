@@ -27,7 +27,7 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.net.FrameHandler;
 import io.millrace.request.ConnectionState;
-import io.millrace.wire.StorageField;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -144,7 +144,7 @@ class ApiAccessTest {
         var api = ApiKeys.LIST_PARTITION_REASSIGNMENTS;
         var client = new TestConnection(fixture.loops.getFirst());
         ConnectionState.of(client).setPrincipal(new KafkaPrincipal("User", "anna"));
-        var request = StorageField.add(StorageCodec.encode(query), new ListPartitionReassignmentsRequestData());
+        var request = PrivateTag.STORAGE.add(StorageCodec.encode(query), new ListPartitionReassignmentsRequestData());
         var response = frameHandler.onFrame(client, TestFrame.of(api, 0, request));
         fixture.runAll();
         return new ResponseFrame(api, 0, response.value()).text();

@@ -1,16 +1,13 @@
 package io.millrace.rpc;
 
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /// A tagged field that Millrace adds to Fetch responses for followers whose offset is out of range: the state of
 /// the producers at the log start offset. Nodes of earlier versions ignore it.
 public final class ProducerSnapshotField {
-
-    /// Far above the tags of Kafka.
-    private static final int TAG = 20000;
 
     private ProducerSnapshotField() {}
 
@@ -18,12 +15,11 @@ public final class ProducerSnapshotField {
     public static void add(PartitionData partition, ByteBuffer snapshot) {
         var bytes = new byte[snapshot.remaining()];
         snapshot.get(snapshot.position(), bytes);
-        partition.unknownTaggedFields().add(new RawTaggedField(TAG, bytes));
+        PrivateTag.PRODUCER_SNAPSHOT.add(bytes, partition);
     }
 
     /// The field's value; null if the response does not have it.
     static @Nullable ByteBuffer read(PartitionData partition) {
-        for (var field : partition.unknownTaggedFields()) if (field.tag() == TAG) return ByteBuffer.wrap(field.data());
-        return null;
+        return PrivateTag.PRODUCER_SNAPSHOT.find(partition).orElse(null);
     }
 }

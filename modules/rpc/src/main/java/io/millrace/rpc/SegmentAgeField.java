@@ -2,17 +2,14 @@ package io.millrace.rpc;
 
 import io.millrace.model.OffsetRange;
 import io.millrace.model.SegmentAge;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /// A tagged field that Millrace adds to Fetch responses with records for followers: their [SegmentAge], as five
 /// 64-bit numbers. Nodes of earlier versions ignore it.
 public final class SegmentAgeField {
-
-    /// The next tag after that of [PurgePointField].
-    private static final int TAG = 20002;
 
     private SegmentAgeField() {}
 
@@ -24,16 +21,14 @@ public final class SegmentAgeField {
                 .putLong(age.firstAgeMs())
                 .putLong(age.lastAgeMs())
                 .putLong(age.horizonClockMs());
-        partition.unknownTaggedFields().add(new RawTaggedField(TAG, bytes.array()));
+        PrivateTag.SEGMENT_AGE.add(bytes.array(), partition);
     }
 
     static @Nullable SegmentAge read(PartitionData partition) {
-        for (var field : partition.unknownTaggedFields()) {
-            if (field.tag() != TAG) continue;
-            var bytes = ByteBuffer.wrap(field.data());
-            var offsets = new OffsetRange(bytes.getLong(), bytes.getLong());
-            return new SegmentAge(offsets, bytes.getLong(), bytes.getLong(), bytes.getLong());
-        }
-        return null;
+        return PrivateTag.SEGMENT_AGE
+                .find(partition)
+                .map(in -> new SegmentAge(
+                        new OffsetRange(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong()))
+                .orElse(null);
     }
 }

@@ -5,14 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// For the disk quotas of which other topics the records of a partition count, as a tagged field of
 /// DescribeLogDirs. The leaders of dead-letter topics and of `__delayed_records` have it. Other clients ignore it.
 public final class CopiesField {
-
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_005;
 
     private static final short FIRST_VERSION_WITH_TAGS = 2;
 
@@ -33,13 +29,14 @@ public final class CopiesField {
         var text = copies.stream()
                 .map(each -> each.sizeBytes() + " " + String.join(" ", each.topics()))
                 .collect(Collectors.joining("\n"));
-        partition.unknownTaggedFields().add(new RawTaggedField(TAG, text.getBytes(UTF_8)));
+        PrivateTag.COPIES.add(text.getBytes(UTF_8), partition);
     }
 
     public static List<Copies> read(DescribeLogDirsPartition partition) {
-        return partition.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == TAG)
-                .flatMap(field -> new String(field.data(), UTF_8).lines())
+        return PrivateTag.COPIES
+                .findText(partition)
+                .orElse("")
+                .lines()
                 .map(line -> List.of(line.split(" ", -1)))
                 .map(words -> new Copies(words.subList(1, words.size()), Long.parseLong(words.getFirst())))
                 .toList();

@@ -4,14 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// Asks the cluster to create the dead-letter topic of a share group now, as it would for the first dead letter. It is
 /// a tagged field of AlterShareGroupOffsets, which needs the same rights as rejecting a record. The request names the
 /// topic that the group reads, without partitions. Older nodes ignore the field.
 public final class DeadLetterTopicField {
-
-    private static final int TAG = 20_010;
 
     private DeadLetterTopicField() {}
 
@@ -19,15 +16,11 @@ public final class DeadLetterTopicField {
         var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
         request.topics().add(new AlterShareGroupOffsetsRequestTopic().setTopicName(consumed));
         var content = ByteBuffer.allocate(Long.BYTES).putLong(retentionMs);
-        request.unknownTaggedFields().add(new RawTaggedField(TAG, content.array()));
-        return request;
+        return PrivateTag.DEAD_LETTER_TOPIC.add(content.array(), request);
     }
 
     /// The retention of the new topic; empty for other requests.
     public static Optional<Long> retentionMs(AlterShareGroupOffsetsRequestData request) {
-        return request.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == TAG && field.size() >= Long.BYTES)
-                .findFirst()
-                .map(field -> ByteBuffer.wrap(field.data()).getLong());
+        return PrivateTag.DEAD_LETTER_TOPIC.find(request, Long.BYTES).map(ByteBuffer::getLong);
     }
 }

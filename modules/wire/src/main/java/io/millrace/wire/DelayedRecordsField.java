@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -31,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class DelayedRecordsField {
     /// Stands for all partitions of `__delayed_records`, wherever their leaders are.
     public static final int ALL_LOGS = -1;
-
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_000;
 
     private static final short LIST_OFFSETS_VERSION = 7;
     private static final short DELETE_RECORDS_VERSION = 2;
@@ -98,7 +94,7 @@ public final class DelayedRecordsField {
 
     /// Empty if the request asks no valid question.
     public static Optional<Question> question(ApiMessage request) {
-        var field = find(request);
+        var field = PrivateTag.DELAYED_RECORDS.find(request);
         if (field.isEmpty()) return Optional.empty();
         var topics = switch (request) {
             case ListOffsetsRequestData list ->
@@ -162,7 +158,7 @@ public final class DelayedRecordsField {
 
     /// The answer in a response; a failure if the client lacks the right, or the node does not know the field.
     public static DelayedAnswer answer(ApiMessage response) {
-        var field = find(response);
+        var field = PrivateTag.DELAYED_RECORDS.find(response);
         if (field.isEmpty()) {
             var refusal = Errors.TOPIC_AUTHORIZATION_FAILED;
             return errorCodes(response).anyMatch(code -> code == refusal.code())
@@ -238,12 +234,6 @@ public final class DelayedRecordsField {
     }
 
     private static void add(ByteBuffer written, ApiMessage message) {
-        message.unknownTaggedFields().add(new RawTaggedField(TAG, Utils.toArray(written.flip())));
-    }
-
-    private static Optional<ByteBuffer> find(ApiMessage message) {
-        for (var field : message.unknownTaggedFields())
-            if (field.tag() == TAG) return Optional.of(ByteBuffer.wrap(field.data()));
-        return Optional.empty();
+        PrivateTag.DELAYED_RECORDS.add(Utils.toArray(written.flip()), message);
     }
 }

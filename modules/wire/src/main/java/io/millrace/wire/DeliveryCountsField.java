@@ -14,18 +14,12 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// The [DeliveryCounts] of share groups, as tagged fields of DescribeShareGroupOffsets. A request with the field
 /// goes to
 /// the leader of its partitions instead of the group coordinator, and names its topics. Each partition of the
 /// response has the counts or an error, and no offsets. Older nodes ignore the field.
 public final class DeliveryCountsField {
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_000;
-
-    /// The labels of the ignored headers, with commas between them.
-    private static final int HEADERS_TAG = 20_010;
 
     private static final int NUMBERS_BYTES = 5 * Long.BYTES;
 
@@ -45,11 +39,11 @@ public final class DeliveryCountsField {
 
     /// Makes a request ask for the counts.
     public static void request(DescribeShareGroupOffsetsRequestData request) {
-        request.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+        PrivateTag.DELIVERY_COUNTS.add(request);
     }
 
     public static boolean isRequested(DescribeShareGroupOffsetsRequestData request) {
-        return request.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG);
+        return PrivateTag.DELIVERY_COUNTS.isIn(request);
     }
 
     public static void write(DeliveryCounts counts, DescribeShareGroupOffsetsResponsePartition partition) {
@@ -61,18 +55,15 @@ public final class DeliveryCountsField {
                 .putLong(counts.failed())
                 .putLong(counts.oldestMs())
                 .put(stall);
-        partition.unknownTaggedFields().add(new RawTaggedField(TAG, content.array()));
+        PrivateTag.DELIVERY_COUNTS.add(content.array(), partition);
         var headers = counts.ignoredHeaders().stream().map(IgnoredHeader::label).collect(Collectors.joining(","));
-        if (!headers.isEmpty())
-            partition.unknownTaggedFields().add(new RawTaggedField(HEADERS_TAG, headers.getBytes(UTF_8)));
+        if (!headers.isEmpty()) PrivateTag.IGNORED_HEADERS.add(headers.getBytes(UTF_8), partition);
     }
 
     /// Empty if the partition has an error, or the node does not know the field.
     public static Optional<DeliveryCounts> read(DescribeShareGroupOffsetsResponsePartition partition) {
-        return partition.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == TAG && field.size() >= NUMBERS_BYTES)
-                .findFirst()
-                .map(field -> ByteBuffer.wrap(field.data()))
+        return PrivateTag.DELIVERY_COUNTS
+                .find(partition, NUMBERS_BYTES)
                 .map(content -> new DeliveryCounts(
                         content.getLong(),
                         content.getLong(),
@@ -84,10 +75,8 @@ public final class DeliveryCountsField {
     }
 
     private static List<IgnoredHeader> ignoredHeaders(DescribeShareGroupOffsetsResponsePartition partition) {
-        var labels = partition.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == HEADERS_TAG)
-                .flatMap(field -> Stream.of(new String(field.data(), UTF_8).split(",", -1)))
-                .toList();
+        var labels = List.of(
+                PrivateTag.IGNORED_HEADERS.findText(partition).orElse("").split(",", -1));
         return Stream.of(IgnoredHeader.values())
                 .filter(header -> labels.contains(header.label()))
                 .toList();

@@ -5,14 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// Which group keeps records of a partition from being deleted (`retention.consumers`), as a tagged field of
 /// DescribeLogDirs. Other clients ignore it. The leader of the partition has it.
 public final class HeldRecordsField {
-
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_000;
 
     private static final short FIRST_VERSION_WITH_TAGS = 2;
 
@@ -25,19 +21,14 @@ public final class HeldRecordsField {
         var content = ByteBuffer.allocate(Long.BYTES + group.length)
                 .putLong(held.count())
                 .put(group);
-        partition.unknownTaggedFields().add(new RawTaggedField(TAG, content.array()));
+        PrivateTag.HELD_RECORDS.add(content.array(), partition);
     }
 
     /// Empty if no group keeps records, or if the node does not know.
     public static Optional<HeldRecords> read(DescribeLogDirsPartition partition) {
-        return partition.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == TAG && field.size() >= Long.BYTES)
-                .findFirst()
-                .map(field -> {
-                    var content = ByteBuffer.wrap(field.data());
-                    long count = content.getLong();
-                    return new HeldRecords(
-                            StandardCharsets.UTF_8.decode(content).toString(), count);
-                });
+        return PrivateTag.HELD_RECORDS.find(partition, Long.BYTES).map(content -> {
+            long count = content.getLong();
+            return new HeldRecords(StandardCharsets.UTF_8.decode(content).toString(), count);
+        });
     }
 }

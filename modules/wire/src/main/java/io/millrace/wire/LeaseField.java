@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// Makes a ShareFetch or ShareAcknowledge one without a share session, as a tagged field. The member id then names
 /// a lease: its records stay locked when the connection ends, and any connection can acknowledge them. The session
@@ -22,9 +21,6 @@ public final class LeaseField {
 
     /// The rest of a longer error is cut off.
     public static final int MAX_ERROR_CHARS = 1_000;
-
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_000;
 
     private static final int SIZE_BYTES = 2 * Integer.BYTES + 1;
 
@@ -61,20 +57,17 @@ public final class LeaseField {
                 .putInt(lease.lockMs())
                 .putInt(lease.delayMs());
         content.put((byte) (lease.isProbe() ? 1 : 0)).put(error);
-        request.unknownTaggedFields().add(new RawTaggedField(TAG, content.array()));
+        PrivateTag.LEASE.add(content.array(), request);
     }
 
     /// Empty for the request of a share session.
     public static Optional<Lease> read(ApiMessage request) {
-        for (var field : request.unknownTaggedFields()) {
-            if (field.tag() != TAG || field.size() < SIZE_BYTES) continue;
-            var content = ByteBuffer.wrap(field.data());
-            return Optional.of(new Lease(
-                    content.getInt(),
-                    content.getInt(),
-                    content.get() != 0,
-                    UTF_8.decode(content).toString()));
-        }
-        return Optional.empty();
+        return PrivateTag.LEASE
+                .find(request, SIZE_BYTES)
+                .map(in -> new Lease(
+                        in.getInt(),
+                        in.getInt(),
+                        in.get() != 0,
+                        UTF_8.decode(in).toString()));
     }
 }

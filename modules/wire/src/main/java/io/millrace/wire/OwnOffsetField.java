@@ -1,7 +1,6 @@
 package io.millrace.wire;
 
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// An empty tagged field of OffsetFetch, for links. In a request, it asks which offsets were committed in that
 /// cluster and not copied into it. In the response, their partitions have it. Kafka and older releases ignore it.
@@ -10,19 +9,15 @@ public final class OwnOffsetField {
     /// The first version with tagged fields.
     public static final int FIRST_VERSION = 6;
 
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_024;
-
     private OwnOffsetField() {}
 
     /// Adds the field if `isSet`, and returns `message`.
     public static <M extends Message> M with(boolean isSet, M message) {
-        if (isSet) message.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+        if (isSet) PrivateTag.OWN_OFFSET.add(message);
         return message;
     }
 
     public static boolean isIn(Message message) {
-        for (var field : message.unknownTaggedFields()) if (field.tag() == TAG) return true;
-        return false;
+        return PrivateTag.OWN_OFFSET.isIn(message);
     }
 }

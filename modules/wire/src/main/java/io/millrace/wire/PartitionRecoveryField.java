@@ -4,7 +4,6 @@ import java.util.Collection;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.ElectLeadersRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -16,9 +15,6 @@ public final class PartitionRecoveryField {
     /// The first version of ElectLeaders with tagged fields.
     public static final short VERSION = 2;
 
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_001;
-
     private PartitionRecoveryField() {}
 
     /// A request that recovers partitions.
@@ -26,11 +22,11 @@ public final class PartitionRecoveryField {
     /// @param partitions null for all that have no leader
     public static ElectLeadersRequest newRequest(@Nullable Collection<TopicPartition> partitions, int timeoutMs) {
         var request = new ElectLeadersRequest.Builder(ElectionType.UNCLEAN, partitions, timeoutMs).build(VERSION);
-        request.data().unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+        PrivateTag.PARTITION_RECOVERY.add(request.data());
         return request;
     }
 
     public static boolean isIn(ElectLeadersRequestData request) {
-        return request.unknownTaggedFields().stream().anyMatch(field -> field.tag() == TAG);
+        return PrivateTag.PARTITION_RECOVERY.isIn(request);
     }
 }

@@ -2,14 +2,10 @@ package io.millrace.wire;
 
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// The offset at which a share group has begun, while earlier records exist that it never got. A tagged field of a
 /// partition in DescribeShareGroupOffsets responses and AlterShareGroupOffsets requests, for backups and restores.
 public final class SkippedEndField {
-
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_010;
 
     private SkippedEndField() {}
 
@@ -17,16 +13,16 @@ public final class SkippedEndField {
     public static <M extends Message> M with(long skippedEnd, M partition) {
         if (skippedEnd > 0) {
             var content = ByteBuffer.allocate(Long.BYTES).putLong(skippedEnd);
-            partition.unknownTaggedFields().add(new RawTaggedField(TAG, content.array()));
+            PrivateTag.SKIPPED_END.add(content.array(), partition);
         }
         return partition;
     }
 
     /// 0 if the field is missing or malformed.
     public static long read(Message partition) {
-        for (var field : partition.unknownTaggedFields())
-            if (field.tag() == TAG && field.size() >= Long.BYTES)
-                return Math.max(0, ByteBuffer.wrap(field.data()).getLong());
-        return 0;
+        return PrivateTag.SKIPPED_END
+                .find(partition, Long.BYTES)
+                .map(in -> Math.max(0, in.getLong()))
+                .orElse(0L);
     }
 }

@@ -7,13 +7,11 @@ import java.util.Optional;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// What a topic is to a share group, as tagged fields of a group in DescribeShareGroupOffsets. Any node answers, also
 /// to a user that may not see the settings of the topic. Older nodes ignore the field.
 public final class TopicUseField {
 
-    private static final int TAG = 20_010;
     private static final int BYTES = 3 + Long.BYTES;
 
     /// For a view, the answer is about its source.
@@ -34,32 +32,25 @@ public final class TopicUseField {
         var wanted =
                 new DescribeShareGroupOffsetsRequestGroup().setGroupId(group).setTopics(List.of());
         var request = new DescribeShareGroupOffsetsRequestData().setGroups(List.of(wanted));
-        request.unknownTaggedFields().add(new RawTaggedField(TAG, topic.getBytes(StandardCharsets.UTF_8)));
-        return request;
+        return PrivateTag.TOPIC_USE.add(topic.getBytes(StandardCharsets.UTF_8), request);
     }
 
     /// Empty for other requests.
     public static Optional<String> topicOf(DescribeShareGroupOffsetsRequestData request) {
-        return find(request.unknownTaggedFields()).map(name -> new String(name, StandardCharsets.UTF_8));
+        return PrivateTag.TOPIC_USE.findText(request);
     }
 
     public static void write(TopicUse use, DescribeShareGroupOffsetsResponseGroup group) {
         var content = ByteBuffer.allocate(BYTES);
         for (boolean flag : List.of(use.isAwaited(), use.isIgnored(), use.hasOtherDeadLetters()))
             content.put((byte) (flag ? 1 : 0));
-        group.unknownTaggedFields()
-                .add(new RawTaggedField(TAG, content.putLong(use.retentionMs()).array()));
+        PrivateTag.TOPIC_USE.add(content.putLong(use.retentionMs()).array(), group);
     }
 
     /// Empty if the user may not know it, or the node does not know the field.
     public static Optional<TopicUse> read(DescribeShareGroupOffsetsResponseGroup group) {
-        return find(group.unknownTaggedFields())
-                .filter(content -> content.length >= BYTES)
-                .map(ByteBuffer::wrap)
+        return PrivateTag.TOPIC_USE
+                .find(group, BYTES)
                 .map(in -> new TopicUse(in.get() != 0, in.get() != 0, in.get() != 0, in.getLong()));
-    }
-
-    private static Optional<byte[]> find(List<RawTaggedField> fields) {
-        return fields.stream().filter(field -> field.tag() == TAG).findFirst().map(RawTaggedField::data);
     }
 }

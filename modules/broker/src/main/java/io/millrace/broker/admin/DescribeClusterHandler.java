@@ -7,7 +7,7 @@ import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.ClientEndpoint;
 import io.millrace.request.ReachableNodes;
 import io.millrace.request.RequestContext;
-import io.millrace.wire.ClusterDeleteField;
+import io.millrace.wire.PrivateTag;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -45,7 +45,8 @@ public final class DescribeClusterHandler
                     .setRack(node.rack().isEmpty() ? null : node.rack())
                     .setIsFenced(node.isFenced()));
         }
-        boolean mayDelete = ClusterDeleteField.isIn(request) && context.access().allowsInCluster(Operation.DELETE);
+        boolean mayDelete =
+                PrivateTag.CLUSTER_DELETE.isIn(request) && context.access().allowsInCluster(Operation.DELETE);
         return Promise.completed(new DescribeClusterResponseData()
                 .setClusterId(context.image().clusterId())
                 .setControllerId(ReachableNodes.of(context).controller())

@@ -13,13 +13,14 @@ import io.millrace.model.link.LinkRequest;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ConnectionState;
 import io.millrace.request.RequestContext;
-import io.millrace.wire.LinkField;
+import io.millrace.wire.PrivateTag;
 import java.util.Optional;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Answers the ListPartitionReassignments requests that have a [LinkField] or a [LinkQueryField], and passes other
+/// Answers the ListPartitionReassignments requests that have a [PrivateTag#LINK] or a [LinkQueryField], and passes
+/// other
 /// requests on. The check of that API has required the right to describe the cluster. Whatever changes something,
 /// or makes the node connect to another cluster, needs the right to alter it too.
 public final class LinkHandler
@@ -42,7 +43,7 @@ public final class LinkHandler
         Optional<LinkRequest> ofOperator;
         Optional<LinkQuery> ofNode;
         try {
-            ofOperator = LinkField.find(request).map(LinkCodec::decodeRequest);
+            ofOperator = PrivateTag.LINK.find(request).map(LinkCodec::decodeRequest);
             ofNode = LinkQueryField.query(request);
         } catch (UnreadableRecordException e) {
             return Promise.completed(
@@ -79,6 +80,6 @@ public final class LinkHandler
 
     private static ListPartitionReassignmentsResponseData response(RequestContext context, LinkAnswer answer) {
         if (answer instanceof LinkAnswer.Failed failed) context.countError(failed.code());
-        return LinkField.add(LinkCodec.encode(answer), new ListPartitionReassignmentsResponseData());
+        return PrivateTag.LINK.add(LinkCodec.encode(answer), new ListPartitionReassignmentsResponseData());
     }
 }

@@ -10,14 +10,14 @@ import io.millrace.request.Access;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.tiering.report.StorageQueries;
-import io.millrace.wire.StorageField;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Answers the ListPartitionReassignments requests that have a [StorageField], and passes other requests on.
+/// Answers the ListPartitionReassignments requests that have a [PrivateTag#STORAGE], and passes other requests on.
 ///
 /// The check of that API has required the right to describe the cluster. A verification needs the right to alter
 /// it too, because the store charges for its requests.
@@ -38,11 +38,11 @@ public final class StorageHandler
     @Override
     public Promise<ListPartitionReassignmentsResponseData> handle(
             RequestContext context, ListPartitionReassignmentsRequestData request) {
-        var field = StorageField.find(request);
+        var field = PrivateTag.STORAGE.find(request);
         if (field.isEmpty()) return ordinary.handle(context, request);
         return answer(context, field.get()).map(answer -> {
             if (answer instanceof StorageAnswer.Failed failed) context.countError(failed.code());
-            return StorageField.add(StorageCodec.encode(answer), new ListPartitionReassignmentsResponseData());
+            return PrivateTag.STORAGE.add(StorageCodec.encode(answer), new ListPartitionReassignmentsResponseData());
         });
     }
 

@@ -5,7 +5,7 @@ import io.millrace.link.query.LinkQueryField;
 import io.millrace.metadata.image.UnreadableRecordException;
 import io.millrace.metadata.link.LinkCodec;
 import io.millrace.model.link.LinkRequest;
-import io.millrace.wire.LinkField;
+import io.millrace.wire.PrivateTag;
 import java.util.List;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 
@@ -17,7 +17,8 @@ final class AuditedLinks {
     /// Empty if the request changes nothing.
     static List<String> of(ListPartitionReassignmentsRequestData request) {
         try {
-            return LinkField.find(request)
+            return PrivateTag.LINK
+                    .find(request)
                     .map(LinkCodec::decodeRequest)
                     .map(AuditedLinks::changes)
                     .or(() -> LinkQueryField.query(request).map(AuditedLinks::fences))

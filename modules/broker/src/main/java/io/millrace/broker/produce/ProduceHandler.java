@@ -20,8 +20,8 @@ import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.wire.MetadataIndexField;
 import io.millrace.wire.OriginalTimestampField;
+import io.millrace.wire.PrivateTag;
 import io.millrace.wire.RefusedAfterAppendField;
-import io.millrace.wire.RelayedField;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -122,7 +122,7 @@ public final class ProduceHandler implements ApiHandler<ProduceRequestData, Prod
             AppendResult refusal = new Refused(Errors.NOT_LEADER_OR_FOLLOWER, "this node lacks the newest metadata");
             return Promise.completed(response(context, batches, Collections.nCopies(batches.size(), refusal)));
         }
-        boolean isFromNode = ConnectionState.isNode(context.connection()) && !RelayedField.isIn(request);
+        boolean isFromNode = ConnectionState.isNode(context.connection()) && !PrivateTag.RELAYED.isIn(request);
         var options = new AppendOptions(acks, request.timeoutMs());
         var results = (acks < -1 || acks > 1)
                 ? Promise.completed(refuseAcks(context, batches))

@@ -16,14 +16,14 @@ import io.millrace.request.RequestContext;
 import io.millrace.tiering.cut.CutCodec;
 import io.millrace.tiering.cut.CutRequest;
 import io.millrace.tiering.cut.CutSample;
-import io.millrace.wire.CutField;
+import io.millrace.wire.PrivateTag;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
 
-/// Answers the ListTransactions requests of nodes that have a [CutField], and passes other requests on.
+/// Answers the ListTransactions requests of nodes that have a [PrivateTag#CUT], and passes other requests on.
 public final class CutHandler implements ApiHandler<ListTransactionsRequestData, ListTransactionsResponseData> {
 
     private final ListTransactionsHandler ordinary;
@@ -40,7 +40,7 @@ public final class CutHandler implements ApiHandler<ListTransactionsRequestData,
 
     @Override
     public Promise<ListTransactionsResponseData> handle(RequestContext context, ListTransactionsRequestData request) {
-        var field = CutField.find(request);
+        var field = PrivateTag.CUT.find(request);
         if (field.isEmpty() || !ConnectionState.isNode(context.connection())) return ordinary.handle(context, request);
         var caller = context.shard();
         Promise<byte[]> answer = switch (CutCodec.request(new FieldReader(field.get()))) {
@@ -50,7 +50,7 @@ public final class CutHandler implements ApiHandler<ListTransactionsRequestData,
             case CutRequest.Release(long id) ->
                 transactions.releaseCommits(caller, id).map(CutCodec::encode);
         };
-        return answer.map(bytes -> CutField.add(bytes, new ListTransactionsResponseData()));
+        return answer.map(bytes -> PrivateTag.CUT.add(bytes, new ListTransactionsResponseData()));
     }
 
     private Promise<CutSample> sampleAll(Shard caller, CutRequest.Sample request) {

@@ -11,7 +11,7 @@ import io.millrace.client.link.LinkRequests;
 import io.millrace.metadata.link.LinkCodec;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
-import io.millrace.wire.LinkField;
+import io.millrace.wire.PrivateTag;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -61,8 +61,10 @@ final class ScriptedLinks implements RequestSender {
 
     @Override
     public <R extends ApiMessage> R send(int node, Call<R> call, Duration timeout) {
-        requests.add(LinkCodec.decodeRequest(LinkField.find(call.request()).orElseThrow()));
+        requests.add(
+                LinkCodec.decodeRequest(PrivateTag.LINK.find(call.request()).orElseThrow()));
         return call.responseType()
-                .cast(LinkField.add(LinkCodec.encode(answers.remove()), new ListPartitionReassignmentsResponseData()));
+                .cast(PrivateTag.LINK.add(
+                        LinkCodec.encode(answers.remove()), new ListPartitionReassignmentsResponseData()));
     }
 }

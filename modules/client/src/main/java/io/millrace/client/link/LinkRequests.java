@@ -9,7 +9,7 @@ import io.millrace.model.link.Difference;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkStatus;
-import io.millrace.wire.LinkField;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -77,13 +77,14 @@ public final class LinkRequests {
     private <A extends LinkAnswer> A send(LinkRequest request, Class<A> expected)
             throws IOException, InterruptedException {
         int node = kafka.nodeId();
-        var message = LinkField.add(
+        var message = PrivateTag.LINK.add(
                 LinkCodec.encode(request), new ListPartitionReassignmentsRequestData().setTopics(List.of()));
         var response = kafka.send(node, Call.of(message), TIMEOUT);
         if (response.errorCode() != Errors.NONE.code())
             throw ClientException.refused(
                     Errors.forCode(response.errorCode()), Optional.ofNullable(response.errorMessage()), "links");
-        var answer = LinkField.find(response)
+        var answer = PrivateTag.LINK
+                .find(response)
                 .map(LinkCodec::decodeAnswer)
                 .orElseThrow(() ->
                         refused(Errors.UNSUPPORTED_VERSION, "node %d runs a release without links".formatted(node)));

@@ -7,7 +7,7 @@ import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.ResourceType;
-import io.millrace.wire.ClusterDeleteField;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -106,7 +106,7 @@ public final class PermissionCheck {
 
     private static int ofCluster(RequestSender kafka) throws IOException, InterruptedException {
         var request = new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true);
-        ClusterDeleteField.add(request);
+        PrivateTag.CLUSTER_DELETE.add(request);
         var response = kafka.send(Call.of(request));
         ClientException.check(response.errorCode(), response.errorMessage(), "the cluster");
         return response.clusterAuthorizedOperations();

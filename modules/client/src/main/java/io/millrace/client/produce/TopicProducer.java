@@ -10,8 +10,8 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.Operation;
+import io.millrace.wire.PrivateTag;
 import io.millrace.wire.RefusedAfterAppendField;
-import io.millrace.wire.RelayedField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,7 +214,7 @@ public final class TopicProducer {
                 .setAcks(acks)
                 .setTimeoutMs((int) Math.max(1, remainingMs))
                 .setTopicData(new TopicProduceDataCollection(List.of(data).iterator()));
-        RelayedField.write(request);
+        PrivateTag.RELAYED.add(request);
         // a client that exceeds its quota has to wait longer
         var timeout = Duration.ofMillis(TIMEOUT_MS * 2L);
         var response = kafka.send(leader, Call.of(request), timeout);

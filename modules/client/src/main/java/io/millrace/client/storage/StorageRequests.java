@@ -7,7 +7,7 @@ import io.millrace.client.UnansweredException;
 import io.millrace.metadata.storage.StorageCodec;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
-import io.millrace.wire.StorageField;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,14 +107,14 @@ public final class StorageRequests {
     /// Empty if the node is of a release that does not know the question.
     Optional<StorageAnswer> ask(int node, StorageQuery query, Duration timeout)
             throws IOException, InterruptedException {
-        var request = StorageField.add(
+        var request = PrivateTag.STORAGE.add(
                 StorageCodec.encode(query), new ListPartitionReassignmentsRequestData().setTopics(List.of()));
         var response = kafka.send(node, Call.of(request), timeout);
         var code = Errors.forCode(response.errorCode());
         if (code != Errors.NONE)
             throw ClientException.refused(
                     code, Optional.ofNullable(response.errorMessage()).filter(text -> !text.isEmpty()), SUBJECT);
-        var answer = StorageField.find(response).map(StorageCodec::decodeAnswer);
+        var answer = PrivateTag.STORAGE.find(response).map(StorageCodec::decodeAnswer);
         if (answer.orElse(null) instanceof StorageAnswer.Failed(var failure, var reason))
             throw ClientException.refused(failure, Optional.of(reason), SUBJECT);
         return answer;

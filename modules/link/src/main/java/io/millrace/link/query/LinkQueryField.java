@@ -10,7 +10,7 @@ import io.millrace.metadata.image.ProvenanceCodec;
 import io.millrace.metadata.image.ValueCodecs;
 import io.millrace.metadata.image.VersionedMessage;
 import io.millrace.model.access.Client;
-import java.nio.ByteBuffer;
+import io.millrace.wire.PrivateTag;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,15 +18,11 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /// A [LinkQuery] or a [LinkReport] as a tagged field of ListPartitionReassignments, which needs the right to
 /// describe the cluster. Kafka and older releases ignore the field. Decoding throws
 /// [io.millrace.metadata.image.UnreadableRecordException] for invalid bytes.
 public final class LinkQueryField {
-
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_021;
 
     private static final VersionedMessage QUERY = new VersionedMessage("a query about a link", 1);
     private static final VersionedMessage REPORT = new VersionedMessage("a report about a link", 1);
@@ -57,13 +53,13 @@ public final class LinkQueryField {
             }
         };
         var request = new ListPartitionReassignmentsRequestData().setTopics(List.of());
-        request.unknownTaggedFields().add(new RawTaggedField(TAG, QUERY.encode(type, out)));
-        return request;
+        return PrivateTag.LINK_QUERY.add(QUERY.encode(type, out), request);
     }
 
     /// Empty if the request has no such field.
     public static Optional<LinkQuery> query(ApiMessage request) {
-        return find(request)
+        return PrivateTag.LINK_QUERY
+                .find(request)
                 .map(bytes -> QUERY.decode(bytes, (type, in) -> switch (type) {
                     case 1 -> new LinkQuery.OfReplicas(in.longNumber(), in.list(in::uuid));
                     case 2 -> new LinkQuery.OfFindings(in.uuid());
@@ -95,14 +91,13 @@ public final class LinkQueryField {
                 yield 4;
             }
         };
-        var response = new ListPartitionReassignmentsResponseData();
-        response.unknownTaggedFields().add(new RawTaggedField(TAG, REPORT.encode(type, out)));
-        return response;
+        return PrivateTag.LINK_QUERY.add(REPORT.encode(type, out), new ListPartitionReassignmentsResponseData());
     }
 
     /// Empty if the response has no such field.
     public static Optional<LinkReport> report(ApiMessage response) {
-        return find(response)
+        return PrivateTag.LINK_QUERY
+                .find(response)
                 .map(bytes -> REPORT.decode(bytes, (type, in) -> switch (type) {
                     case 1 -> new LinkReport.Failed(in.text());
                     case 2 -> new LinkReport.Replicas(in.list(() -> replica(in)));
@@ -185,12 +180,5 @@ public final class LinkQueryField {
 
     private static SortedMap<Uuid, Export> exports(FieldReader in) {
         return in.map(in::uuid, () -> LinkRecordCodec.export(in));
-    }
-
-    private static Optional<ByteBuffer> find(ApiMessage message) {
-        return message.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == TAG)
-                .findFirst()
-                .map(field -> ByteBuffer.wrap(field.data()));
     }
 }

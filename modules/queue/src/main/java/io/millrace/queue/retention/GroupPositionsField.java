@@ -5,20 +5,17 @@ import io.millrace.coordinator.group.state.TopicPartitions;
 import io.millrace.model.retention.GroupPosition;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;
-import java.nio.ByteBuffer;
+import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.utils.Utils;
 
 /// How far the groups of a node have consumed topics, as a tagged field of ListGroups. Only other nodes request
 /// it. A node of an older release ignores it, and its response has no such field.
 final class GroupPositionsField {
-
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_000;
 
     private GroupPositionsField() {}
 
@@ -32,18 +29,18 @@ final class GroupPositionsField {
                     .arrayLength(topic.partitions().size());
             for (int partition : topic.partitions()) out.varint(partition);
         }
-        var request = new ListGroupsRequestData();
-        request.unknownTaggedFields().add(field(out));
-        return request;
+        return PrivateTag.GROUP_POSITIONS.add(Utils.toArray(out.toBuffer()), new ListGroupsRequestData());
     }
 
     static boolean isRequested(ListGroupsRequestData request) {
-        return find(request.unknownTaggedFields()).isPresent();
+        return PrivateTag.GROUP_POSITIONS.isIn(request);
     }
 
     /// @throws IllegalArgumentException when the field is missing or invalid
     static List<PositionQuery> readQueries(ListGroupsRequestData request) {
-        var in = find(request.unknownTaggedFields())
+        var in = PrivateTag.GROUP_POSITIONS
+                .find(request)
+                .map(KafkaFieldReader::new)
                 .orElseThrow(() -> new IllegalArgumentException("the request has no queries"));
         var queries = new ArrayList<PositionQuery>();
         for (int left = in.arrayLength(true); left > 0; left--) {
@@ -66,39 +63,26 @@ final class GroupPositionsField {
             slowest.forEach((partition, position) ->
                     out.varint(partition).compactString(position.group()).int64(position.offset()));
         }
-        var response = new ListGroupsResponseData();
-        response.unknownTaggedFields().add(field(out));
-        return response;
+        return PrivateTag.GROUP_POSITIONS.add(Utils.toArray(out.toBuffer()), new ListGroupsResponseData());
     }
 
     /// Empty if the node has refused the request, or does not know the field.
     ///
     /// @throws IllegalArgumentException when the field is invalid
     static Optional<GroupPositions> read(ListGroupsResponseData response) {
-        return find(response.unknownTaggedFields()).map(in -> {
-            var coordinators = new ArrayList<Integer>();
-            for (int left = in.arrayLength(true); left > 0; left--) coordinators.add(in.varint());
-            int queries = in.arrayLength(true);
-            var positions = GroupPositions.none(queries);
-            positions.coordinators().addAll(coordinators);
-            for (int query = 0; query < queries; query++)
-                for (int left = in.arrayLength(true); left > 0; left--)
-                    positions.add(query, in.varint(), new GroupPosition(in.string(true), in.int64()));
-            return positions;
-        });
-    }
-
-    private static RawTaggedField field(KafkaFieldWriter content) {
-        var buffer = content.toBuffer();
-        var bytes = new byte[buffer.remaining()];
-        buffer.get(bytes);
-        return new RawTaggedField(TAG, bytes);
-    }
-
-    private static Optional<KafkaFieldReader> find(List<RawTaggedField> fields) {
-        return fields.stream()
-                .filter(field -> field.tag() == TAG)
-                .findFirst()
-                .map(field -> new KafkaFieldReader(ByteBuffer.wrap(field.data())));
+        return PrivateTag.GROUP_POSITIONS
+                .find(response)
+                .map(KafkaFieldReader::new)
+                .map(in -> {
+                    var coordinators = new ArrayList<Integer>();
+                    for (int left = in.arrayLength(true); left > 0; left--) coordinators.add(in.varint());
+                    int queries = in.arrayLength(true);
+                    var positions = GroupPositions.none(queries);
+                    positions.coordinators().addAll(coordinators);
+                    for (int query = 0; query < queries; query++)
+                        for (int left = in.arrayLength(true); left > 0; left--)
+                            positions.add(query, in.varint(), new GroupPosition(in.string(true), in.int64()));
+                    return positions;
+                });
     }
 }

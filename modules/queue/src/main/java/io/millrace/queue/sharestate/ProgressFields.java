@@ -3,9 +3,9 @@ package io.millrace.queue.sharestate;
 import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Pause;
 import io.millrace.coordinator.sharestate.Progress;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /// The [Progress] of a state and the [Pause] of a batch as tagged fields, in requests and in the records of
@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A progress is `skippedEnd` as i64, followed by [OffsetSet#toBytes]. A pause is its two times as i64.
 final class ProgressFields {
-    /// Far above the tags that Kafka assigns.
-    static final int TAG = 20_000;
 
     private ProgressFields() {}
 
@@ -55,20 +53,18 @@ final class ProgressFields {
 
     /// Adds the field to a part of a request or response, and returns that part.
     static <M extends Message> M with(Progress progress, M message) {
-        if (!progress.equals(Progress.NONE))
-            message.unknownTaggedFields().add(new RawTaggedField(TAG, toBytes(progress)));
+        if (!progress.equals(Progress.NONE)) PrivateTag.PROGRESS.add(toBytes(progress), message);
         return message;
     }
 
     /// The same for a batch.
     static <M extends Message> M with(Pause pause, M batch) {
-        if (!pause.equals(Pause.NONE)) batch.unknownTaggedFields().add(new RawTaggedField(TAG, toBytes(pause)));
+        if (!pause.equals(Pause.NONE)) PrivateTag.PROGRESS.add(toBytes(pause), batch);
         return batch;
     }
 
     /// The field in a part of a request or response; null if there is none.
     static @Nullable ByteBuffer in(Message message) {
-        for (var field : message.unknownTaggedFields()) if (field.tag() == TAG) return ByteBuffer.wrap(field.data());
-        return null;
+        return PrivateTag.PROGRESS.find(message).orElse(null);
     }
 }

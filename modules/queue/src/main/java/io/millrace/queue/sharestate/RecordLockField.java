@@ -3,9 +3,9 @@ package io.millrace.queue.sharestate;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.coordinator.sharestate.RecordLock;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /// A [RecordLock] as a tagged field of a batch or a summary, in requests and in the records of
@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Kafka and older releases skip the field, and take the records for available.
 final class RecordLockField {
-
-    static final int TAG = ProgressFields.TAG + 1;
 
     private static final int TIMES_BYTES = 2 * Long.BYTES;
 
@@ -39,13 +37,11 @@ final class RecordLockField {
 
     /// Adds the field to a part of a request or response, after the [ProgressFields], and returns that part.
     static <M extends Message> M with(RecordLock lock, M message) {
-        if (!lock.equals(RecordLock.NONE)) message.unknownTaggedFields().add(new RawTaggedField(TAG, toBytes(lock)));
+        if (!lock.equals(RecordLock.NONE)) PrivateTag.RECORD_LOCK.add(toBytes(lock), message);
         return message;
     }
 
     static RecordLock read(Message message) {
-        for (var field : message.unknownTaggedFields())
-            if (field.tag() == TAG) return parse(ByteBuffer.wrap(field.data()));
-        return RecordLock.NONE;
+        return parse(PrivateTag.RECORD_LOCK.find(message).orElse(null));
     }
 }

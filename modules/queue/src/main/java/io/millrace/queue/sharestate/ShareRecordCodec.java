@@ -16,6 +16,7 @@ import io.millrace.model.record.LogRecord;
 import io.millrace.model.statemachine.Ephemeral;
 import io.millrace.request.coordinator.KafkaFieldReader;
 import io.millrace.request.coordinator.KafkaFieldWriter;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,15 +128,15 @@ final class ShareRecordCodec {
                     .int8(batch.state().number())
                     .int16(batch.deliveryCount());
             if (!batch.lock().equals(RecordLock.NONE))
-                out.varint(1).tag(RecordLockField.TAG, RecordLockField.toBytes(batch.lock()));
+                out.varint(1).tag(PrivateTag.RECORD_LOCK.number(), RecordLockField.toBytes(batch.lock()));
             else if (batch.pause().equals(Pause.NONE)) out.varint(0);
-            else out.varint(1).tag(ProgressFields.TAG, ProgressFields.toBytes(batch.pause()));
+            else out.varint(1).tag(PrivateTag.PROGRESS.number(), ProgressFields.toBytes(batch.pause()));
         }
         boolean isKnown = completeCount != ShareState.UNKNOWN_COUNT;
         boolean hasProgress = !progress.equals(Progress.NONE);
         out.varint((isKnown ? 1 : 0) + (hasProgress ? 1 : 0));
         if (isKnown) out.tag(COMPLETE_COUNT_TAG, new KafkaFieldWriter().int32(completeCount));
-        if (hasProgress) out.tag(ProgressFields.TAG, ProgressFields.toBytes(progress));
+        if (hasProgress) out.tag(PrivateTag.PROGRESS.number(), ProgressFields.toBytes(progress));
         return out.toBuffer();
     }
 
@@ -174,8 +175,8 @@ final class ShareRecordCodec {
                     offsets,
                     state,
                     deliveryCount,
-                    ProgressFields.pause(tags.get(ProgressFields.TAG)),
-                    RecordLockField.parse(tags.get(RecordLockField.TAG))));
+                    ProgressFields.pause(tags.get(PrivateTag.PROGRESS.number())),
+                    RecordLockField.parse(tags.get(PrivateTag.RECORD_LOCK.number()))));
         }
         return List.copyOf(batches);
     }
@@ -186,6 +187,6 @@ final class ShareRecordCodec {
     }
 
     private static Progress progress(Map<Integer, ByteBuffer> tags) {
-        return ProgressFields.progress(tags.get(ProgressFields.TAG));
+        return ProgressFields.progress(tags.get(PrivateTag.PROGRESS.number()));
     }
 }

@@ -1,10 +1,8 @@
 package io.millrace.queue.sharestate;
 
 import io.millrace.coordinator.sharestate.ShareState;
-import java.nio.ByteBuffer;
-import java.util.Optional;
+import io.millrace.wire.PrivateTag;
 import org.apache.kafka.common.protocol.Message;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -15,26 +13,21 @@ import org.jspecify.annotations.Nullable;
 /// AlterShareGroupOffsets from a node, it is added to the stored state ([ShareState#union]).
 public final class ShareStateField {
 
-    /// Far above the tags that Kafka assigns.
-    private static final int TAG = 20_025;
-
     private ShareStateField() {}
 
     /// Asks for the states of a group.
     public static void request(Message group) {
-        group.unknownTaggedFields().add(new RawTaggedField(TAG, new byte[0]));
+        PrivateTag.SHARE_STATE.add(group);
     }
 
     public static boolean isRequested(Message group) {
-        return find(group).isPresent();
+        return PrivateTag.SHARE_STATE.isIn(group);
     }
 
     /// Adds the field unless `state` is null, and returns `partition`.
     public static <M extends Message> M with(@Nullable ShareState state, M partition) {
         if (state != null)
-            partition
-                    .unknownTaggedFields()
-                    .add(new RawTaggedField(TAG, Utils.toArray(ShareRecordCodec.encodeState(state.withoutLocks()))));
+            PrivateTag.SHARE_STATE.add(Utils.toArray(ShareRecordCodec.encodeState(state.withoutLocks())), partition);
         return partition;
     }
 
@@ -42,14 +35,9 @@ public final class ShareStateField {
     ///
     /// @throws IllegalArgumentException if it is malformed
     public static @Nullable ShareState read(Message partition) {
-        return find(partition)
-                .map(field -> ShareRecordCodec.decodeState(ByteBuffer.wrap(field.data())))
+        return PrivateTag.SHARE_STATE
+                .find(partition)
+                .map(ShareRecordCodec::decodeState)
                 .orElse(null);
-    }
-
-    private static Optional<RawTaggedField> find(Message message) {
-        return message.unknownTaggedFields().stream()
-                .filter(field -> field.tag() == TAG)
-                .findFirst();
     }
 }

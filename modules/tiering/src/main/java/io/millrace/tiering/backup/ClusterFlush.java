@@ -19,7 +19,7 @@ import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
 import io.millrace.tiering.cut.Rollback;
 import io.millrace.tiering.read.StoredObjects;
-import io.millrace.wire.StorageField;
+import io.millrace.wire.PrivateTag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -189,7 +189,7 @@ public final class ClusterFlush {
     }
 
     private Promise<Boolean> ask(int node, List<StorageQuery.Upload.Target> targets) {
-        var request = StorageField.add(
+        var request = PrivateTag.STORAGE.add(
                 StorageCodec.encode(new StorageQuery.Upload(targets)),
                 new ListPartitionReassignmentsRequestData().setTopics(List.of()));
         return cluster.send(
@@ -199,7 +199,7 @@ public final class ClusterFlush {
                         request,
                         ListPartitionReassignmentsResponseData.class)
                 .map(response -> {
-                    var answer = response.flatMap(StorageField::find)
+                    var answer = response.flatMap(PrivateTag.STORAGE::find)
                             .map(StorageCodec::decodeAnswer)
                             .orElse(null);
                     if (answer instanceof StorageAnswer.Uploading(var partitions)) partitions.forEach(this::onProgress);

@@ -10,7 +10,7 @@ import io.millrace.tiering.cut.Cut;
 import io.millrace.tiering.cut.CutCodec;
 import io.millrace.tiering.cut.CutRequest;
 import io.millrace.tiering.cut.CutSample;
-import io.millrace.wire.CutField;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -118,10 +118,10 @@ final class CutCollection {
                         node,
                         ApiKeys.LIST_TRANSACTIONS,
                         0,
-                        CutField.add(request, new ListTransactionsRequestData()),
+                        PrivateTag.CUT.add(request, new ListTransactionsRequestData()),
                         ListTransactionsResponseData.class)
                 .map(response -> {
-                    var answer = response.flatMap(CutField::find);
+                    var answer = response.flatMap(PrivateTag.CUT::find);
                     if (answer.isEmpty()) hasLostNode |= nodes.remove(node);
                     return answer;
                 });

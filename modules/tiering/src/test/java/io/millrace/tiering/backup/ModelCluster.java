@@ -26,7 +26,7 @@ import io.millrace.tiering.cut.CutRequest;
 import io.millrace.tiering.cut.CutSample;
 import io.millrace.tiering.cut.HeldCommits;
 import io.millrace.tiering.restore.RestorePlan;
-import io.millrace.wire.CutField;
+import io.millrace.wire.PrivateTag;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -168,8 +168,9 @@ final class ModelCluster implements ClusterClient {
         Optional<ApiMessage> response = request instanceof FetchRequestData fetch
                 ? Optional.of(fetchDelayed(
                         fetch.topics().getFirst().partitions().getFirst().fetchOffset()))
-                : CutField.find(request)
-                        .map(field -> CutField.add(
+                : PrivateTag.CUT
+                        .find(request)
+                        .map(field -> PrivateTag.CUT.add(
                                 answer(CutCodec.request(new FieldReader(field))), new ListTransactionsResponseData()));
         return response.isPresent()
                 ? Promise.completed(response.map(type::cast))

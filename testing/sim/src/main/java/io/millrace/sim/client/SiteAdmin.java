@@ -9,8 +9,7 @@ import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.sim.client.RequestRouter.AnyNode;
 import io.millrace.sim.client.RequestRouter.Leader;
-import io.millrace.wire.LinkField;
-import io.millrace.wire.StorageField;
+import io.millrace.wire.PrivateTag;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,7 +46,7 @@ public record SiteAdmin(SiteClient client) {
     public Promise<Outcome<LinkAnswer>> link(LinkRequest request) {
         return client.send(
                 new AnyNode(),
-                LinkField.add(LinkCodec.encode(request), new ListPartitionReassignmentsRequestData()),
+                PrivateTag.LINK.add(LinkCodec.encode(request), new ListPartitionReassignmentsRequestData()),
                 0,
                 SiteAdmin::answerIn,
                 answer -> answer instanceof LinkAnswer.Failed failed
@@ -58,10 +57,10 @@ public record SiteAdmin(SiteClient client) {
     public Promise<Outcome<StorageAnswer>> storage(int node, StorageQuery query) {
         return client.send(
                 new RequestRouter.Broker(node),
-                StorageField.add(StorageCodec.encode(query), new ListPartitionReassignmentsRequestData()),
+                PrivateTag.STORAGE.add(StorageCodec.encode(query), new ListPartitionReassignmentsRequestData()),
                 0,
-                (ListPartitionReassignmentsResponseData response) ->
-                        StorageCodec.decodeAnswer(StorageField.find(response).orElseThrow()),
+                (ListPartitionReassignmentsResponseData response) -> StorageCodec.decodeAnswer(
+                        PrivateTag.STORAGE.find(response).orElseThrow()),
                 answer -> answer instanceof StorageAnswer.Failed failed
                         ? failed.code().code()
                         : Errors.NONE.code());
@@ -69,7 +68,8 @@ public record SiteAdmin(SiteClient client) {
 
     private static LinkAnswer answerIn(ListPartitionReassignmentsResponseData response) {
         var error = response.errorCode() == 0 ? Errors.UNSUPPORTED_VERSION : Errors.forCode(response.errorCode());
-        return LinkField.find(response)
+        return PrivateTag.LINK
+                .find(response)
                 .map(LinkCodec::decodeAnswer)
                 .orElse(new LinkAnswer.Failed(error, "the response has no answer"));
     }

@@ -1,0 +1,138 @@
+package io.millrace.wire;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Message;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+
+/// The tagged fields that Millrace adds to Kafka's messages. Kafka, its clients and older releases ignore them.
+///
+/// A tag without a comment is described by the class that encodes its contents, such as [LeaseField]. The numbers
+/// are far above those that Kafka assigns, and never change. Some tags in different structures share a number; a
+/// new tag gets a number of its own.
+public enum PrivateTag {
+    // Produce
+    METADATA_INDEX(20_004),
+
+    /// Marks a request whose records come from outside the cluster. They are checked like those of a client even if
+    /// a node sends them. A node's own records are exempt from limits on size and schema.
+    RELAYED(20_030),
+    ORIGINAL_TIMESTAMP(20_000),
+    REFUSED_AFTER_APPEND(20_001),
+
+    // Fetch
+    PRODUCER_SNAPSHOT(20_000),
+    PURGE_POINT(20_001),
+    SEGMENT_AGE(20_002),
+
+    // ListOffsets, DeleteRecords
+    DELAYED_RECORDS(20_000),
+
+    // Metadata
+    REDRIVE_CHECK(20_002),
+    REDRIVE_ADDRESSEES(20_012),
+    REDRIVE_FORMER_ID(20_023),
+
+    // ListGroups, DescribeGroups, OffsetFetch
+    GROUP_POSITIONS(20_000),
+    OWN_OFFSET(20_024),
+    GENERATION(20_043),
+
+    // ShareFetch, ShareAcknowledge
+    LEASE(20_000),
+
+    // DescribeShareGroupOffsets, AlterShareGroupOffsets
+    DELIVERY_COUNTS(20_000),
+    DEAD_LETTER_TOPIC(20_010),
+    TOPIC_USE(20_010),
+    SKIPPED_END(20_010),
+    SHARE_STATE(20_025),
+
+    /// Their labels, with commas between them. Only beside [#DELIVERY_COUNTS], where [#SKIPPED_END] never is.
+    IGNORED_HEADERS(20_010),
+
+    // The requests and records of the share coordinator
+    PROGRESS(20_000),
+    RECORD_LOCK(20_001),
+
+    // ListTransactions
+
+    /// A step of the consistent cut for a backup, or its result, between nodes (`CutCodec`).
+    CUT(20_018),
+
+    // The requests about users and ACLs
+    LAST_ADMINISTRATOR(20_001),
+    ACCESS_QUESTION(20_003),
+
+    // DescribeLogDirs
+    BUILD_VERSION(20_000),
+    BUILD_COMMIT(20_001),
+    LOG_DIR_STATUS(20_000),
+    HELD_RECORDS(20_000),
+    COPIES(20_005),
+
+    // ElectLeaders
+    PARTITION_RECOVERY(20_001),
+
+    // ListPartitionReassignments, which needs the right to describe the cluster
+    BALANCE_PLAN(20_000),
+    LINK_QUERY(20_021),
+
+    /// A question about the object store, or its answer (`StorageCodec`).
+    STORAGE(20_001),
+
+    /// A request about links, or its answer (`LinkCodec`).
+    LINK(20_020),
+
+    // DescribeCluster
+    CLIENTS(20_040),
+    CONDITIONS(20_041),
+    READERS(20_042),
+
+    /// Asks for DELETE among the authorized operations. It allows the deletion of every topic, but Kafka omits it.
+    CLUSTER_DELETE(20_049);
+
+    private final int number;
+
+    PrivateTag(int number) {
+        this.number = number;
+    }
+
+    public int number() {
+        return number;
+    }
+
+    /// Adds the field, and returns `message`. Several fields must be added in the order of their numbers.
+    public <M extends Message> M add(byte[] contents, M message) {
+        message.unknownTaggedFields().add(new RawTaggedField(number, contents));
+        return message;
+    }
+
+    /// Adds the field without contents, and returns `message`.
+    public <M extends Message> M add(M message) {
+        return add(new byte[0], message);
+    }
+
+    public boolean isIn(Message message) {
+        return find(message).isPresent();
+    }
+
+    /// The contents of the field; empty if it is missing.
+    public Optional<ByteBuffer> find(Message message) {
+        return find(message, 0);
+    }
+
+    /// The contents of the field; empty if it is missing or too short.
+    public Optional<ByteBuffer> find(Message message, int minBytes) {
+        for (var field : message.unknownTaggedFields())
+            if (field.tag() == number && field.size() >= minBytes) return Optional.of(ByteBuffer.wrap(field.data()));
+        return Optional.empty();
+    }
+
+    /// The contents of the field as UTF-8; empty if it is missing.
+    public Optional<String> findText(Message message) {
+        return find(message).map(contents -> UTF_8.decode(contents).toString());
+    }
+}
