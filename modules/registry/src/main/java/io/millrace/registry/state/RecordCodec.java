@@ -4,6 +4,7 @@ import io.millrace.json.JsonObjectBuilder;
 import io.millrace.json.JsonValue;
 import io.millrace.json.JsonValue.JsonArray;
 import io.millrace.json.JsonValue.JsonObject;
+import io.millrace.json.JsonValue.JsonString;
 import io.millrace.json.JsonValues;
 import io.millrace.registry.schema.SchemaReference;
 import io.millrace.registry.state.RegistryRecord.AssociationChange;
@@ -104,6 +105,9 @@ public final class RecordCodec {
                 .put("subject", schema.subject())
                 .put("version", schema.version())
                 .put("id", schema.id())
+                .put(
+                        "md5",
+                        content.storedGuid() == null ? null : new JsonString(SchemaGuid.toMd5(content.storedGuid())))
                 .put("schemaType", content.type())
                 .putUnlessEmpty("references", encodeReferences(content.references()))
                 .put("metadata", content.metadata())
@@ -184,7 +188,11 @@ public final class RecordCodec {
                 value.object("metadata"),
                 value.object("ruleSet"));
         return new SchemaVersion(
-                subject, version, number(value, "id"), content, Boolean.TRUE.equals(value.flag("deleted")));
+                subject,
+                version,
+                number(value, "id"),
+                SchemaGuid.storedIn(value).map(content::withGuid).orElse(content),
+                Boolean.TRUE.equals(value.flag("deleted")));
     }
 
     /// The member `references` of a record or request.

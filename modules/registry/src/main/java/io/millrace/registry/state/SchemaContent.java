@@ -5,6 +5,7 @@ import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValue.JsonString;
 import io.millrace.registry.schema.SchemaReference;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,16 +16,35 @@ import org.jspecify.annotations.Nullable;
 /// @param text     the canonical text
 /// @param metadata tags and properties, as Confluent's registry stores them; null if there are none
 /// @param ruleSet  rules that clients apply, as it stores them; null if there are none
+/// @param storedGuid the GUID from another registry, if it does not follow from the rest: that registry computes
+///                   it before it encrypts metadata
 public record SchemaContent(
         String type,
         String text,
         List<SchemaReference> references,
         @Nullable JsonObject metadata,
-        @Nullable JsonObject ruleSet) {
+        @Nullable JsonObject ruleSet,
+        @Nullable UUID storedGuid) {
 
     public SchemaContent {
         metadata = Attributes.withoutEmptyMembers(metadata);
         ruleSet = Attributes.completeRules(ruleSet);
+    }
+
+    /// With the GUID that follows from the contents.
+    public SchemaContent(
+            String type,
+            String text,
+            List<SchemaReference> references,
+            @Nullable JsonObject metadata,
+            @Nullable JsonObject ruleSet) {
+        this(type, text, references, metadata, ruleSet, null);
+    }
+
+    SchemaContent withGuid(UUID guid) {
+        return guid.toString().equals(guid())
+                ? this
+                : new SchemaContent(type, text, references, metadata, ruleSet, guid);
     }
 
     SchemaContent withMetadata(JsonObject other) {
@@ -61,8 +81,17 @@ public record SchemaContent(
         return Attributes.property(metadata, name);
     }
 
+    /// Records may have either GUID: earlier releases have given out the computed GUID.
+    List<String> guids() {
+        return storedGuid == null ? List.of(guid()) : List.of(guid(), SchemaGuid.of(this));
+    }
+
+    SchemaContent withoutStoredGuid() {
+        return storedGuid == null ? this : withText(text);
+    }
+
     /// An id that is the same in all registries.
     public String guid() {
-        return SchemaGuid.of(this);
+        return storedGuid == null ? SchemaGuid.of(this) : storedGuid.toString();
     }
 }

@@ -9,10 +9,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The id of a schema that is the same in all registries: a checksum of its contents, as Confluent's registry
@@ -21,6 +24,9 @@ final class SchemaGuid {
 
     private static final List<String> RULE_FIELDS =
             List.of("name", "doc", "kind", "mode", "type", "tags", "params", "expr", "onSuccess", "onFailure");
+
+    private static final Pattern MD5 = Pattern.compile("[A-Za-z0-9+/]{22}(==)?");
+    private static final Pattern GUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final MessageDigest digest;
 
@@ -41,11 +47,35 @@ final class SchemaGuid {
             }
             guid.addMetadata(content.metadata());
             guid.addRules(content.ruleSet());
-            var bytes = ByteBuffer.wrap(guid.digest.digest());
-            return new UUID(bytes.getLong(), bytes.getLong()).toString();
+            return ofChecksum(guid.digest.digest()).toString();
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has MD5", e);
         }
+    }
+
+    /// The GUID that a stored version names, as `md5` in base64 or as `guid`.
+    static Optional<UUID> storedIn(JsonObject version) {
+        if (version.get("md5") instanceof JsonString(var text)
+                && MD5.matcher(text).matches())
+            return Optional.of(ofChecksum(Base64.getDecoder().decode(text)));
+        return version.get("guid") instanceof JsonString(var text)
+                        && GUID.matcher(text).matches()
+                ? Optional.of(UUID.fromString(text))
+                : Optional.empty();
+    }
+
+    /// The field `md5` of a stored version.
+    static String toMd5(UUID guid) {
+        return Base64.getEncoder()
+                .encodeToString(ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(guid.getMostSignificantBits())
+                        .putLong(guid.getLeastSignificantBits())
+                        .array());
+    }
+
+    private static UUID ofChecksum(byte[] checksum) {
+        var bytes = ByteBuffer.wrap(checksum);
+        return new UUID(bytes.getLong(), bytes.getLong());
     }
 
     private void add(String text) {

@@ -75,9 +75,12 @@ final class SchemaIds {
     }
 
     private PersistentMap<String, List<KnownContent>> withContent(SchemaVersion schema) {
-        String guid = schema.content().guid();
+
         var added = new KnownContent(schema.content(), schema.id());
-        return contents.with(guid, plus(without(contents.get(guid), added), added));
+        var changed = contents;
+        for (var guid : schema.content().guids())
+            changed = changed.with(guid, plus(without(changed.get(guid), added), added));
+        return changed;
     }
 
     private static List<KnownContent> without(@Nullable List<KnownContent> known, KnownContent removed) {
@@ -100,9 +103,10 @@ final class SchemaIds {
             return new SchemaIds(usages.with(schema.id(), new Usage(usage.text, usage.contents, versions)), contents);
         var remaining = contents;
         for (var content : usage.contents) {
-            String guid = content.guid();
-            var others = without(remaining.get(guid), new KnownContent(content, schema.id()));
-            remaining = others.isEmpty() ? remaining.without(guid) : remaining.with(guid, others);
+            for (var guid : content.guids()) {
+                var others = without(remaining.get(guid), new KnownContent(content, schema.id()));
+                remaining = others.isEmpty() ? remaining.without(guid) : remaining.with(guid, others);
+            }
         }
         return new SchemaIds(usages.without(schema.id()), remaining);
     }
@@ -112,7 +116,8 @@ final class SchemaIds {
     Integer idOf(SchemaContent content) {
         var known = contents.get(content.guid());
         if (known == null) return null;
-        for (var each : known.reversed()) if (each.content.equals(content)) return each.id;
+        for (var each : known.reversed())
+            if (each.content.withoutStoredGuid().equals(content.withoutStoredGuid())) return each.id;
         return null;
     }
 

@@ -14,6 +14,7 @@ import io.millrace.registry.state.RegistryRecord.ModeChange;
 import io.millrace.registry.state.RegistryRecord.SchemaChange;
 import io.millrace.registry.state.RegistryRecord.SubjectDeletion;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -119,5 +120,17 @@ class RecordCodecTest {
     @Test
     void aRecordThatOnlyMarksAnOffsetIsNoProblem() {
         assertEquals(new Ignored(""), RecordCodec.decode(new TopicRecord("{\"keytype\":\"NOOP\",\"magic\":0}", null)));
+    }
+
+    @Test
+    void aVersionKeepsTheGuidThatAnotherRegistryHasStored() {
+        var guid = new UUID(0, 1);
+        var schema = new SchemaVersion("a", 1, 7, CONTENT.withGuid(guid), true);
+        var stored = RecordCodec.encode(new SchemaChange("a", 1, schema));
+
+        assertTrue(String.valueOf(stored.value()).contains("\"md5\":\"AAAAAAAAAAAAAAAAAAAAAQ==\""));
+        assertEquals(new SchemaChange("a", 1, schema), RecordCodec.decode(stored));
+        for (var known : List.of(guid.toString(), CONTENT.guid()))
+            assertEquals(List.of(7), SchemaIds.NONE.with(schema).idsOfGuid(known));
     }
 }
