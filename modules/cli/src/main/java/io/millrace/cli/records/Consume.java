@@ -12,13 +12,17 @@ import io.millrace.cli.query.ConsumerPositions;
 import io.millrace.cli.query.PlaceOption;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.schema.RegistryOptions;
-import io.millrace.cli.schema.SchemaDecoder;
+import io.millrace.cli.schema.TopicSchemas;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.offset.TopicPosition;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.client.topic.ViewDefinition;
+import io.millrace.json.FieldFilter;
 import io.millrace.model.access.Operation;
+import io.millrace.registry.Decoding;
+import io.millrace.registry.schema.RecordPart;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -132,6 +136,18 @@ public final class Consume extends CliCommand {
     @Option(names = "--decode", description = "Print keys and values that begin with a schema id as JSON.")
     private boolean decode;
 
+    @Option(names = "--key-as", paramLabel = "TYPE", description = "Decode keys: " + Decoding.NAMES + ".")
+    private @Nullable String keyAs;
+
+    @Option(names = "--value-as", paramLabel = "TYPE", description = "The same for values.")
+    private @Nullable String valueAs;
+
+    @Option(
+            names = "--field",
+            paramLabel = "PATH=VALUE",
+            description = "Only records with this field in their JSON, such as customer.city=Oslo.")
+    private @Nullable String field;
+
     @Mixin
     private final RegistryOptions registry = new RegistryOptions();
 
@@ -168,9 +184,10 @@ public final class Consume extends CliCommand {
         // Closed in reverse order: after an interrupt the process waits until the consumer has left its group.
         try (var _ = new InterruptHandler(stop, Duration.ofSeconds(10));
                 consumer;
-                var decoder = decode ? createDecoder() : null) {
+                var decoder = createDecoder(printer.format())) {
             var loop = new ConsumeLoop(consumer, printer, max, stop);
             if (decoder != null) loop.decodeWith(decoder);
+            if (field != null) loop.select(FieldFilter.parse(field).orElseThrow());
             return consumeTopic(consumer, stop, loop, begin, end);
         } catch (InconsistentGroupProtocolException | GroupIdNotFoundException e) {
             throw explainGroupType(e);
@@ -199,7 +216,7 @@ public final class Consume extends CliCommand {
             var stop = new StopRequest(consumer::wakeup);
             try (var _ = new InterruptHandler(stop, Duration.ofSeconds(10));
                     consumer;
-                    var decoder = decode ? createDecoder() : null) {
+                    var decoder = createDecoder(printer.format())) {
                 var kafka = ClusterAdmin.kafka(admin);
                 var earlier = EarlierRecords.of(kafka, name, topic, partitions, this::noteWithCommand);
                 var loop = new ShareConsumeLoop(consumer, printer, max, stop, decoder, this::note);
@@ -298,6 +315,10 @@ public final class Consume extends CliCommand {
             throw CommandException.usage(
                     "--isolation: '" + isolation + "' is neither read_committed nor read_uncommitted");
         }
+        if (field != null && FieldFilter.parse(field).isEmpty())
+            throw CommandException.usage("--field takes PATH=VALUE, such as customer.city=Oslo");
+        if (field != null && (group != null || shareGroup != null))
+            throw CommandException.usage("--field cannot be used with a group, which would lose the other records");
         if (shareGroup != null) validateShared(shareGroup);
         if (group == null) return;
         if (group.isBlank()) throw CommandException.usage("--group is empty");
@@ -344,10 +365,27 @@ public final class Consume extends CliCommand {
         };
     }
 
-    private SchemaDecoder createDecoder() throws Exception {
+    /// Null if records are printed as they are. Programs rely on the shape of JSON lines, so unions stay unnamed there.
+    private @Nullable RecordDecoding createDecoder(Format chosen) throws Exception {
+        var decodings = new EnumMap<RecordPart, Decoding>(RecordPart.class);
+        if (decode)
+            for (var part : RecordPart.values())
+                decodings.put(part, chosen instanceof Format.JsonLines ? Decoding.SCHEMA : Decoding.LOSSLESS);
+        if (keyAs != null) decodings.put(RecordPart.KEY, decoding("--key-as", keyAs));
+        if (valueAs != null) decodings.put(RecordPart.VALUE, decoding("--value-as", valueAs));
+        if (decodings.isEmpty()) return null;
+        boolean needsRegistry = decodings.values().stream().anyMatch(Decoding::needsRegistry);
+        return new RecordDecoding(decodings, needsRegistry ? connectToRegistry() : null, this::note);
+    }
+
+    private static Decoding decoding(String option, String name) throws CommandException {
+        return Decoding.named(name).orElseThrow(() -> CommandException.usage(option + " takes " + Decoding.NAMES));
+    }
+
+    private TopicSchemas connectToRegistry() throws Exception {
         try (var admin = connectionOptions.admin(context())) {
             var view = ViewDefinition.find(ClusterAdmin.kafka(admin), topic);
-            return new SchemaDecoder(
+            return new TopicSchemas(
                     registry.connect(context(), admin), view == null ? topic : view.source(), this::note);
         }
     }

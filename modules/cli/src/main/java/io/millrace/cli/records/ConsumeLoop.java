@@ -3,7 +3,7 @@ package io.millrace.cli.records;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.schema.SchemaDecoder;
+import io.millrace.json.FieldFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,6 +21,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /// The poll loop of `consume`: prints records until all partitions are at their end, the maximum is reached, or
@@ -45,7 +46,10 @@ final class ConsumeLoop {
     private final StopRequest stopRequest;
 
     /// Null if records are printed as they are.
-    private @Nullable SchemaDecoder decoder;
+    private @Nullable RecordDecoding decoder;
+
+    /// Null if all records are printed.
+    private @Nullable FieldFilter filter;
 
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
     /// The offset of the first record that was fetched but not printed, by partition.
@@ -69,9 +73,13 @@ final class ConsumeLoop {
         this.stopRequest = stopRequest;
     }
 
-    /// Prints keys and values that begin with a schema id as JSON.
-    void decodeWith(SchemaDecoder schemaDecoder) {
-        decoder = schemaDecoder;
+    void decodeWith(RecordDecoding decoding) {
+        decoder = decoding;
+    }
+
+    /// Prints only the records whose decoded value matches.
+    void select(FieldFilter field) {
+        filter = field;
     }
 
     /// Reads without a group, from the offsets `begin` up to the offsets `end`.
@@ -180,7 +188,9 @@ final class ConsumeLoop {
             firstUnprinted.putIfAbsent(partition, record.offset());
             return;
         }
-        printer.print(decoder == null ? record : decoder.decode(record));
+        var shown = decoder == null ? record : decoder.decode(record);
+        if (filter != null && (shown.value() == null || !filter.matches(Utils.utf8(shown.value())))) return;
+        printer.print(shown);
         printed++;
     }
 

@@ -65,7 +65,8 @@ final class JsonRecord {
             case "timestamp" -> timestampMs = readTime(json);
             case "headers" -> headersJson.add(jsonBytes(json));
             case "encoding", "key_encoding", "headers_encoding" -> readEncoding(name, json);
-            case "topic", "offset", "decoded", "receipt", "delivery_count" -> json.skipChildren(); // of its reading
+            case "topic", "offset", "time", "decoded", "receipt", "delivery_count" ->
+                json.skipChildren(); // of its reading
             default ->
                 throw new IllegalArgumentException("unknown field \"" + name
                         + "\"; fields: key, value, headers, partition, timestamp, keyBase64, valueBase64");

@@ -1,6 +1,5 @@
 package io.millrace.cli.records;
 
-import io.millrace.cli.schema.SchemaDecoder;
 import io.millrace.client.RequestSender;
 import io.millrace.client.group.GroupOffsets;
 import java.time.Duration;
@@ -33,7 +32,7 @@ final class ShareConsumeLoop {
     private final StopRequest stopRequest;
 
     /// Null if records are printed as they are.
-    private final @Nullable SchemaDecoder decoder;
+    private final @Nullable RecordDecoding decoder;
 
     private final Consumer<String> notes;
     private long printed;
@@ -46,7 +45,7 @@ final class ShareConsumeLoop {
             RecordPrinter printer,
             long maxRecords,
             StopRequest stopRequest,
-            @Nullable SchemaDecoder decoder,
+            @Nullable RecordDecoding decoder,
             Consumer<String> notes) {
         this.consumer = consumer;
         this.printer = printer;

@@ -20,9 +20,14 @@ import org.apache.avro.Schema;
 /// `decimal` is a number. Other bytes become a string with one character per byte, as in Avro's own JSON.
 final class AvroDecoder {
 
-    private AvroDecoder() {}
+    private final boolean isLossless;
 
-    static JsonValue decode(Schema schema, PayloadReader reader) {
+    /// @param isLossless whether the value of a union names its type if it would be encoded as another type
+    AvroDecoder(boolean isLossless) {
+        this.isLossless = isLossless;
+    }
+
+    JsonValue decode(Schema schema, PayloadReader reader) {
         return switch (schema.getType()) {
             case NULL -> new JsonNull();
             case BOOLEAN -> readBoolean(reader);
@@ -64,12 +69,13 @@ final class AvroDecoder {
         return new JsonString(symbols.get(readIndex(symbols.size(), "symbols", reader)));
     }
 
-    private static JsonValue readUnion(Schema schema, PayloadReader reader) {
+    private JsonValue readUnion(Schema schema, PayloadReader reader) {
         var branches = schema.getTypes();
         reader.enter("");
-        var value = decode(branches.get(readIndex(branches.size(), "types", reader)), reader);
+        var type = branches.get(readIndex(branches.size(), "types", reader));
+        var value = decode(type, reader);
         reader.leave();
-        return value;
+        return isLossless ? UnionBranches.unambiguous(schema, type, value) : value;
     }
 
     private static int readIndex(int size, String what, PayloadReader reader) {
@@ -78,7 +84,7 @@ final class AvroDecoder {
         return (int) index;
     }
 
-    private static JsonValue readRecord(Schema schema, PayloadReader reader) {
+    private JsonValue readRecord(Schema schema, PayloadReader reader) {
         var members = new LinkedHashMap<String, JsonValue>();
         for (var field : schema.getFields()) {
             reader.enter(field.name());
@@ -88,7 +94,7 @@ final class AvroDecoder {
         return new JsonObject(members);
     }
 
-    private static JsonValue readArray(Schema schema, PayloadReader reader) {
+    private JsonValue readArray(Schema schema, PayloadReader reader) {
         var items = new ArrayList<JsonValue>();
         for (long count = readBlockLength(reader); count != 0; count = readBlockLength(reader)) {
             for (long item = 0; item < count; item++) {
@@ -100,7 +106,7 @@ final class AvroDecoder {
         return new JsonArray(items);
     }
 
-    private static JsonValue readMap(Schema schema, PayloadReader reader) {
+    private JsonValue readMap(Schema schema, PayloadReader reader) {
         var members = new LinkedHashMap<String, JsonValue>();
         for (long count = readBlockLength(reader); count != 0; count = readBlockLength(reader)) {
             for (long entry = 0; entry < count; entry++) {

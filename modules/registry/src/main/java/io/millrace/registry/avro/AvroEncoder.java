@@ -102,16 +102,11 @@ final class AvroEncoder {
 
     private @Nullable Object convertForUnion(Schema union, JsonValue value) {
         var types = union.getTypes();
-        var best = UnionBranches.best(union, value);
-        if (best.size() == 1) return convert(best.getFirst(), value);
-        if (value instanceof JsonObject(var members) && members.size() == 1) {
-            for (var type : types) {
-                var named = members.get(type.getFullName());
-                if (named instanceof JsonString(var text) && isDecimalBytes(type, text)) return text(type, text);
-                if (named != null) return convert(type, named);
-            }
-        }
-        if (!best.isEmpty()) return convert(best.getFirst(), value);
+        if (UnionBranches.choose(union, value).orElse(null)
+                instanceof UnionBranches.Branch(var type, var content, boolean isNamed))
+            return isNamed && content instanceof JsonString(var text) && isDecimalBytes(type, text)
+                    ? text(type, text)
+                    : convert(type, content);
         for (var type : types) if (fits(type, value)) return convert(type, value); // names what is wrong in it
         // With one type, the message can name the field in it that is wrong.
         var others = types.stream()

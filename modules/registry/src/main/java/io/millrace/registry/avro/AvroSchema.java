@@ -27,10 +27,12 @@ public final class AvroSchema implements ParsedSchema {
 
     private final Schema schema;
     private final String canonicalText;
+    private final AvroDecoder decoder;
 
-    private AvroSchema(Schema schema, String canonicalText) {
+    private AvroSchema(Schema schema, String canonicalText, AvroDecoder decoder) {
         this.schema = schema;
         this.canonicalText = canonicalText;
+        this.decoder = decoder;
     }
 
     /// Parses a schema after those that it refers to, so that it can use their types by name.
@@ -43,7 +45,7 @@ public final class AvroSchema implements ParsedSchema {
             source.referenced().values().forEach(parser::parse);
             var known = new ArrayList<>(parser.getTypes().values());
             var schema = parser.parse(JsonValues.withoutTrailingComments(source.text()));
-            return new ParseResult.Parsed(new AvroSchema(schema, print(schema, known)));
+            return new ParseResult.Parsed(new AvroSchema(schema, print(schema, known), new AvroDecoder(false)));
         } catch (RuntimeException e) { // the library throws exceptions of many classes for invalid schemas
             return new ParseResult.Invalid("Not a valid Avro schema: " + e.getMessage());
         } catch (StackOverflowError _) { // the library follows chains of records recursively
@@ -141,7 +143,12 @@ public final class AvroSchema implements ParsedSchema {
         if (schema.getType() == Schema.Type.BYTES) {
             return new DecodedRecord.Decoded(new JsonString(new String(payload, StandardCharsets.ISO_8859_1)));
         }
-        return PayloadReader.decode(recordName(), payload, reader -> AvroDecoder.decode(schema, reader));
+        return PayloadReader.decode(recordName(), payload, reader -> decoder.decode(schema, reader));
+    }
+
+    @Override
+    public ParsedSchema asLosslessReader() {
+        return new AvroSchema(schema, canonicalText, new AvroDecoder(true));
     }
 
     @Override

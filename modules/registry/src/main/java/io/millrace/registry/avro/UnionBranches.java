@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.avro.Schema;
 
@@ -16,6 +17,9 @@ import org.apache.avro.Schema;
 final class UnionBranches {
 
     private static final Set<Schema.Type> NAMED = Set.of(Schema.Type.ENUM, Schema.Type.FIXED);
+
+    /// Before the name of a type that would otherwise be taken for a field or the key of a map.
+    private static final String TYPE_MARK = "@type:";
 
     /// From the worst to the best. A loose fit needs rounding or a default value, or disregards a logical type.
     private enum Fit {
@@ -38,10 +42,44 @@ final class UnionBranches {
         }
     }
 
+    /// A type of a union with its value.
+    ///
+    /// @param isNamed whether the JSON has the name of the type around the value
+    record Branch(Schema type, JsonValue value, boolean isNamed) {}
+
     private UnionBranches() {}
 
+    /// The branch that a value is encoded as; empty if no type fits.
+    static Optional<Branch> choose(Schema union, JsonValue value) {
+        var marked = named(union, value, TYPE_MARK);
+        if (marked.isPresent()) return marked;
+        var best = best(union, value);
+        var first = best.stream().findFirst().map(type -> new Branch(type, value, false));
+        return best.size() == 1 ? first : named(union, value, "").or(() -> first);
+    }
+
+    /// The simplest JSON for a value of this type that is encoded as this type again.
+    static JsonValue unambiguous(Schema union, Schema type, JsonValue value) {
+        boolean isOnlyChoice = union.getTypes().size() == 2 && union.isNullable();
+        if (isOnlyChoice && type.getType() != Schema.Type.MAP) return value;
+        if (choose(union, value).equals(Optional.of(new Branch(type, value, false)))) return value;
+        var named = new JsonObject(Map.of(type.getFullName(), value));
+        return choose(union, named).equals(Optional.of(new Branch(type, value, true)))
+                ? named
+                : new JsonObject(Map.of(TYPE_MARK + type.getFullName(), value));
+    }
+
+    private static Optional<Branch> named(Schema union, JsonValue value, String prefix) {
+        if (!(value instanceof JsonObject(var members)) || members.size() != 1) return Optional.empty();
+        for (var type : union.getTypes()) {
+            var content = members.get(prefix + type.getFullName());
+            if (content != null) return Optional.of(new Branch(type, content, true));
+        }
+        return Optional.empty();
+    }
+
     /// Empty if no type fits; more than one if the value is ambiguous.
-    static List<Schema> best(Schema union, JsonValue value) {
+    private static List<Schema> best(Schema union, JsonValue value) {
         var place = new Place();
         var fit = bestFit(union, value, place);
         if (fit == Fit.NONE) return List.of();

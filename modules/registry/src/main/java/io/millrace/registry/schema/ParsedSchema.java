@@ -37,6 +37,11 @@ public interface ParsedSchema {
         return this;
     }
 
+    /// This schema with a [#decode] that keeps the branches of unions, which differs for Avro only.
+    default ParsedSchema asLosslessReader() {
+        return this;
+    }
+
     /// Decodes what follows the schema id in a record, and checks it.
     DecodedRecord decode(byte[] payload);
 

@@ -1,5 +1,6 @@
 package io.millrace.registry.avro;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -107,6 +108,24 @@ class AvroSchemaTest {
             })
     void jsonThatDoesNotMatchIsNamed(String json, String field, String reason) {
         assertEquals(new Mismatch(field, reason), parse(ORDER).encode(JsonValues.parse(json)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+    ["null","string"] | 02 02 61 | "a" | "a"
+    ["int","long"] | 00 0a | 5 | 5
+    ["int","long"] | 02 0a | 5 | {"long":5}
+    ["float","double"] | 02 000000000000f83f | 1.5 | {"double":1.5}
+    ["string","bytes"] | 02 02 61 | "a" | {"bytes":"a"}
+    ["string",{"type":"enum","name":"E","symbols":["A"]}] | 02 00 | "A" | {"E":"A"}
+    [{"type":"record","name":"A","fields":[]},{"type":"record","name":"x.B","fields":[]}] | 02 | {} | {"x.B":{}}
+    ["int","long",{"type":"map","values":"int"}] | 02 0a | 5 | {"@type:long":5}
+    ["null",{"type":"array","items":["int","long"]}] | 02 04 00 0a 02 0a 00 | [5,5] | [5,{"long":5}]
+    """)
+    void theLosslessFormKeepsTheBranchOfAUnion(String schema, String hex, String plain, String lossless) {
+        assertEquals(plain, json(parse(schema).decode(bytes(hex))));
+        assertEquals(lossless, json(parse(schema).asLosslessReader().decode(bytes(hex))));
+        assertArrayEquals(bytes(hex), encode(schema, lossless));
     }
 
     private static byte[] encode(String schema, String json) {
