@@ -27,6 +27,7 @@ record HttpLogins(
         var sessions = new LinkedHashMap<>(settings.sessions());
         sessions.remove(SaslSettings.GSSAPI);
         sessions.putIfAbsent(SaslSettings.PLAIN, Duration.ZERO);
+        sessions.put(SaslLogin.DELEGATION_TOKEN, Duration.ZERO);
         var passwords = hasOwnUsers.getAsBoolean() ? settings.passwords() : passwordsOfListeners();
         return new SaslLogin.Settings(sessions, passwords, settings.tokens());
     }

@@ -10,6 +10,7 @@ import io.millrace.client.UnansweredException;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.PermissionCheck;
 import io.millrace.http.rest.route.Problem;
+import io.millrace.metadata.image.AccessControlImage;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.Clock;
 import io.millrace.model.access.Operation;
@@ -87,6 +88,9 @@ final class HttpSession implements KafkaSession, AutoCloseable {
     /// When the connection was last found usable.
     private volatile long checkedNs;
 
+    /// The users at that time: a revoked token is noticed at once. Shared by the threads of the requests.
+    private volatile AccessControlImage checkedUsers;
+
     /// Written by the threads that use the session, and read by the one that closes idle sessions.
     private volatile long lastUseNs;
 
@@ -95,6 +99,7 @@ final class HttpSession implements KafkaSession, AutoCloseable {
         this.cluster = cluster;
         this.lastUseNs = cluster.clock().monotonicNs();
         this.checkedNs = lastUseNs;
+        this.checkedUsers = cluster.image().get().accessControl();
     }
 
     /// Logs in with a mechanism that has one message.
@@ -123,11 +128,14 @@ final class HttpSession implements KafkaSession, AutoCloseable {
 
     /// Whether the client need not log in again. This is asked once a second: requests that go to other nodes do
     /// not pass the connection, which would refuse them.
+    @SuppressWarnings("ReferenceEquality") // another object after each change
     boolean isUsable(long nowNs) throws InterruptedException {
-        if (isClosed || nowNs - checkedNs < CHECK_INTERVAL_NS) return !isClosed;
+        var users = image().accessControl();
+        if (isClosed || (nowNs - checkedNs < CHECK_INTERVAL_NS && users == checkedUsers)) return !isClosed;
         try {
             isClosed = !connection.isUsable(nowNs).get(LOGIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             checkedNs = nowNs;
+            checkedUsers = users;
         } catch (ExecutionException | TimeoutException e) {
             LOG.debug("a session cannot be checked: the client logs in again", e);
             isClosed = true;

@@ -13,6 +13,7 @@ import io.millrace.model.Clock;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.Loop;
 import io.millrace.node.listener.AnonymousHttpClients;
+import io.millrace.request.login.SaslLogin;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -24,12 +25,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /// The sessions of the clients of the HTTP port. Each has an [InProcessConnection], on which it logs in as a Kafka
-/// client does: a name and password with PLAIN, a bearer token with OAUTHBEARER.
+/// client does: a name and password with PLAIN, the token of an identity provider with OAUTHBEARER.
 ///
 /// A session is kept for further requests with the same credentials, of which only an HMAC is remembered.
 final class HttpSessions implements KafkaSessions {
@@ -37,6 +39,9 @@ final class HttpSessions implements KafkaSessions {
     private static final String HMAC = "HmacSHA256";
     private static final int MAX_SESSIONS = 10_000;
     private static final long MAX_IDLE_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /// 64 bytes in base64. The token of an identity provider has dots.
+    private static final Pattern DELEGATION_TOKEN = Pattern.compile("[A-Za-z0-9+/]{86}(==)?");
 
     /// How clients are recognised.
     ///
@@ -139,8 +144,13 @@ final class HttpSessions implements KafkaSessions {
             }
             case "bearer" -> {
                 var session = connect(credentials, handlers.logins());
-                session.login(
-                        SaslSettings.OAUTHBEARER, ("n,,\u0001auth=Bearer " + secret + "\u0001\u0001").getBytes(UTF_8));
+                if (DELEGATION_TOKEN.matcher(secret).matches())
+                    session.login(
+                            SaslLogin.DELEGATION_TOKEN, Base64.getDecoder().decode(secret));
+                else
+                    session.login(
+                            SaslSettings.OAUTHBEARER,
+                            ("n,,\u0001auth=Bearer " + secret + "\u0001\u0001").getBytes(UTF_8));
                 yield session;
             }
             default -> throw unauthorized("the scheme of the Authorization header is not supported");

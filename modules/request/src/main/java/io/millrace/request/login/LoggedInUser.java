@@ -1,6 +1,7 @@
 package io.millrace.request.login;
 
 import io.millrace.metadata.image.AccessControlImage;
+import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.ScramCredential;
 import io.millrace.metadata.image.ScramUser;
 import java.time.Duration;
@@ -18,6 +19,13 @@ public record LoggedInUser(String name, @Nullable StoredCredential credential, D
 
     LoggedInUser(String name, @Nullable StoredCredential credential) {
         this(name, credential, UNLIMITED);
+    }
+
+    /// The owner of a token is always a user, such as `User:ann`.
+    static LoggedInUser ownerOf(DelegationToken token, long nowMs) {
+        var name = token.owner().substring(token.owner().indexOf(':') + 1);
+        var remaining = Duration.ofMillis(Math.max(1, token.times().expiryMs() - nowMs));
+        return new LoggedInUser(name, new StoredToken(token.id()), remaining);
     }
 
     /// With what a user in the metadata has logged in.

@@ -54,6 +54,9 @@ public final class SaslLogin {
         }
     }
 
+    /// The mechanism of the HTTP port for delegation tokens. No listener can be set to allow it.
+    public static final String DELEGATION_TOKEN = "DELEGATION-TOKEN";
+
     private static final long NEVER = Long.MAX_VALUE;
 
     /// How much of a name from a client the log shows, in characters.
@@ -144,6 +147,7 @@ public final class SaslLogin {
             case SaslSettings.PLAIN -> new PlainExchange(current.passwords(), accessControl, checks);
             case SaslSettings.OAUTHBEARER -> new TokenExchange(current.tokens());
             case SaslSettings.GSSAPI -> new KerberosExchange(Objects.requireNonNull(current.kerberos()));
+            case DELEGATION_TOKEN -> new TokenSecretExchange(accessControl, tokenSecrets, clock);
             default -> new ScramExchange(mechanism, accessControl, tokenSecrets, clock);
         };
         this.mechanism = mechanism;

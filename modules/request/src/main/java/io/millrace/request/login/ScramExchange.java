@@ -7,11 +7,9 @@ import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Clock;
 import io.millrace.request.login.LoggedInUser.StoredPassword;
-import io.millrace.request.login.LoggedInUser.StoredToken;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.function.Supplier;
 import javax.security.sasl.SaslException;
@@ -167,13 +165,6 @@ final class ScramExchange implements SaslExchange {
     }
 
     private LoggedInUser user() {
-        if (token == null) return new LoggedInUser(userName, password);
-        var remaining = Duration.ofMillis(Math.max(1, token.times().expiryMs() - clock.wallMs()));
-        return new LoggedInUser(ownerName(token), new StoredToken(token.id()), remaining);
-    }
-
-    /// `ann` for `User:ann`: the owner of a token is always a user.
-    private static String ownerName(DelegationToken token) {
-        return token.owner().substring(token.owner().indexOf(':') + 1);
+        return token == null ? new LoggedInUser(userName, password) : LoggedInUser.ownerOf(token, clock.wallMs());
     }
 }
