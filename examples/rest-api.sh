@@ -89,6 +89,8 @@ echo
 echo '# Set, move and delete the offsets of a group that nobody reads with'
 request POST "consumer-groups/$group-report/offsets" \
   --data '{"topic": "'"$topic"'", "partitions": [{"partition": 0, "offset": 1}]}'
+request POST "consumer-groups/$group-report/transactions" --data '{"messages": [{"topic": "'"$topic"'", "value": "sum"}],
+  "offsets": {"topic": "'"$topic"'", "partitions": [{"partition": 1, "offset": 0}]}}'
 request GET "consumer-groups/$group-report/offsets"
 request POST "consumer-groups/$group-report/offsets/reset" --data '{"topic": "'"$topic"'", "to": "earliest"}'
 request GET "topics/$topic/consumers"
@@ -173,6 +175,20 @@ if request GET acls; then
     "resource_type": "topic", "resource_name": "'"$topic"'"}'
   request DELETE "acls?$acl"
 fi
+
+echo
+echo '# The user gets a bearer token, renews it, and revokes it'
+(
+  LOGIN=$user:$key$key
+  created=$(request POST tokens) || { echo "$created"; exit 0; } # tokens may be turned off
+  echo "$created"
+  id=$(echo "$created" | sed -n 's/.*"token_id":"\([^"]*\)".*/\1/p')
+  token=$(echo "$created" | sed -n 's/.*"token":"\([^"]*\)".*/\1/p')
+  (LOGIN= && request GET topics --oauth2-bearer "$token")
+  request GET tokens
+  request POST "tokens/$id/renew"
+  request DELETE "tokens/$id"
+)
 request DELETE "users/$user"
 
 echo

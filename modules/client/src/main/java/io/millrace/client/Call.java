@@ -16,6 +16,8 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
+import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -38,6 +40,8 @@ import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
+import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
@@ -56,6 +60,8 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
+import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
+import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -84,6 +90,8 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
+import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
@@ -151,6 +159,10 @@ public record Call<R extends ApiMessage>(ApiMessage request, int version, Class<
         return new Call<>(request, 3, CreateAclsResponseData.class);
     }
 
+    public static Call<CreateDelegationTokenResponseData> of(CreateDelegationTokenRequestData request) {
+        return new Call<>(request, 3, CreateDelegationTokenResponseData.class);
+    }
+
     public static Call<CreatePartitionsResponseData> of(CreatePartitionsRequestData request) {
         return new Call<>(request, 3, CreatePartitionsResponseData.class);
     }
@@ -195,6 +207,10 @@ public record Call<R extends ApiMessage>(ApiMessage request, int version, Class<
         return new Call<>(request, 4, DescribeConfigsResponseData.class);
     }
 
+    public static Call<DescribeDelegationTokenResponseData> of(DescribeDelegationTokenRequestData request) {
+        return new Call<>(request, 3, DescribeDelegationTokenResponseData.class);
+    }
+
     public static Call<DescribeGroupsResponseData> of(DescribeGroupsRequestData request) {
         return new Call<>(request, 6, DescribeGroupsResponseData.class);
     }
@@ -229,6 +245,10 @@ public record Call<R extends ApiMessage>(ApiMessage request, int version, Class<
 
     public static Call<EndTxnResponseData> of(EndTxnRequestData request) {
         return new Call<>(request, 3, EndTxnResponseData.class);
+    }
+
+    public static Call<ExpireDelegationTokenResponseData> of(ExpireDelegationTokenRequestData request) {
+        return new Call<>(request, 2, ExpireDelegationTokenResponseData.class);
     }
 
     public static Call<FetchResponseData> of(FetchRequestData request) {
@@ -285,6 +305,10 @@ public record Call<R extends ApiMessage>(ApiMessage request, int version, Class<
 
     public static Call<ProduceResponseData> of(ProduceRequestData request) {
         return new Call<>(request, 12, ProduceResponseData.class);
+    }
+
+    public static Call<RenewDelegationTokenResponseData> of(RenewDelegationTokenRequestData request) {
+        return new Call<>(request, 2, RenewDelegationTokenResponseData.class);
     }
 
     public static Call<SaslAuthenticateResponseData> of(SaslAuthenticateRequestData request) {

@@ -136,5 +136,34 @@ class HttpSearchScenario {
         assertEquals("{\"id\":7}", received.at("/decoded/value").asText(), received::toString);
         var read = api.get("topics/" + topic + "/messages?decode=true");
         assertEquals(found.at("/decoded"), read.at("/decoded"));
+        for (var query : List.of("&text=7", "&field=id=7"))
+            assertEquals(1, search(broker, topic, query).size(), query);
+        assertEquals(List.of(), search(broker, topic, "&field=id=8"));
+    }
+
+    @Test
+    void aLongKeyAndAFieldMeanTheSameInSearchAndConsume(BrokerProcess broker) {
+        var topic = TestTopics.create(broker, "numbers", 1);
+        HttpApi.of(broker).expect(201, "POST", "topics/" + topic + "/messages", """
+    {"key": "short", "value": "{no JSON"}
+    {"keyBase64": "AAAAAAAAACo=", "value": {"city": "Oslo"}}""");
+        for (var query : List.of("&key_as=long&key=42", "&field=city=oslo", "&from_offset=1"))
+            assertEquals(
+                    List.of("0:1"),
+                    search(broker, topic, query).stream().map(Found::place).toList(),
+                    query);
+        assertEquals(List.of(), search(broker, topic, "&from_offset=99"));
+        assertEquals(
+                List.of("42 1"),
+                Millrace.run(
+                        broker.bootstrap(),
+                        "consume",
+                        topic,
+                        "--key-as",
+                        "long",
+                        "--field",
+                        "city=oslo",
+                        "--format",
+                        "%k %o"));
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -54,6 +55,35 @@ class HttpUsersScenario {
             assertEquals(0, admin.get("acls").at("/acls").size());
             admin.expect(200, "DELETE", "users/billing", "");
             admin.expect(404, "DELETE", "users/billing", "");
+        }
+    }
+
+    @Test
+    void aTokenHasTheRightsOfItsOwnerUntilItIsRevoked() {
+        try (var broker = BrokerProcess.start(SETTINGS)) {
+            var admin = HttpApi.of(broker);
+            admin.expect(201, "POST", "topics", "{\"name\": \"orders\"}");
+            admin.expect(201, "POST", "users", "{\"name\": \"billing\", \"password\": \"first password\"}");
+            admin.expect(201, "POST", "acls", ACL);
+            admin.expect(403, "POST", "tokens", "");
+            var user = admin.as("billing", "first password");
+            var created = user.expect(201, "POST", "tokens", "");
+            var secret = created.at("/token").asText();
+            var path = "tokens/" + created.at("/token_id").asText();
+            assertFalse(user.get("tokens").toString().contains(secret));
+
+            var program = admin.with("Authorization", "Bearer " + secret);
+            program.expect(403, "GET", "users", "");
+            program.expect(403, "POST", "tokens", "");
+            admin.with("Authorization", "Bearer " + secret.substring(0, 40) + "A".repeat(46))
+                    .expect(401, "GET", "topics", "");
+            user.expect(200, "POST", path + "/renew", "");
+            user.expect(200, "DELETE", path + "?dry_run=true", "");
+            program.get("topics/orders/messages");
+
+            user.expect(200, "DELETE", path, "");
+            program.expect(401, "GET", "topics/orders/messages", "");
+            user.expect(404, "DELETE", path, "");
         }
     }
 

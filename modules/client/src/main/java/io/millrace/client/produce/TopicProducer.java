@@ -116,7 +116,7 @@ public final class TopicProducer {
         }
     }
 
-    private static int partitionOf(NewMessage message, int partitions, int withoutKey) {
+    static int partitionOf(NewMessage message, int partitions, int withoutKey) {
         if (message.partition() != null) return message.partition();
         var key = message.key();
         return key == null ? withoutKey : Utils.toPositive(Utils.murmur2(Utils.toArray(key))) % partitions;

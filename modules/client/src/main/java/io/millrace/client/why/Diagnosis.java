@@ -37,10 +37,9 @@ public record Diagnosis(String type, String name, String status, List<Cause> cau
                         .text("command", cause.command())
                         .values())
                 .toList();
-        return names.object()
-                .put("type", type)
-                .put("name", name)
-                .put("status", status)
+        var fields = names.object().put("type", type).put("name", name);
+        if (type.equals("topic")) fields.put("topic", name);
+        return fields.put("status", status)
                 .put("causes", documents)
                 .put("gaps", gaps)
                 .values();

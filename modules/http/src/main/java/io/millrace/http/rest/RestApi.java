@@ -31,10 +31,12 @@ import io.millrace.http.rest.group.TopicConsumersRoute;
 import io.millrace.http.rest.link.LinkRoutes;
 import io.millrace.http.rest.message.CountRoute;
 import io.millrace.http.rest.message.DelayedRoutes;
+import io.millrace.http.rest.message.MessageDecoding;
 import io.millrace.http.rest.message.ProduceRoute;
 import io.millrace.http.rest.message.ReadRoute;
 import io.millrace.http.rest.message.RecordCodecs;
 import io.millrace.http.rest.message.SearchRoute;
+import io.millrace.http.rest.message.TransactionRoute;
 import io.millrace.http.rest.metrics.MetricsRoutes;
 import io.millrace.http.rest.metrics.MetricsSources;
 import io.millrace.http.rest.queue.QueueRoutes;
@@ -48,6 +50,7 @@ import io.millrace.http.rest.security.AclRoutes;
 import io.millrace.http.rest.security.BrowserRequests;
 import io.millrace.http.rest.security.KafkaSessions;
 import io.millrace.http.rest.security.KafkaSessions.Credentials;
+import io.millrace.http.rest.security.TokenRoutes;
 import io.millrace.http.rest.security.UserRoutes;
 import io.millrace.http.rest.share.AcknowledgeRoute;
 import io.millrace.http.rest.share.ReceiveRoute;
@@ -134,7 +137,13 @@ public final class RestApi implements HttpHandler, AutoCloseable {
                 Set.of("topic", "partition", "dry_run"),
                 GroupOffsetRoutes::delete);
         routes.add("POST", "consumer-groups/{group}/offsets/reset", DryRun.PARAMETERS, OffsetReset::handle);
-        routes.add("POST", "share-groups/{group}/receive", none, new ReceiveRoute(shares, decoder));
+        routes.add(
+                "POST",
+                "consumer-groups/{group}/transactions",
+                TransactionRoute.PARAMETERS,
+                new TransactionRoute(codecs.encoder()));
+        routes.add(
+                "POST", "share-groups/{group}/receive", MessageDecoding.PARAMETERS, new ReceiveRoute(shares, decoder));
         for (var kind : AcknowledgeRoute.Kind.values())
             routes.add("POST", "share-groups/{group}/" + kind.path(), none, new AcknowledgeRoute(shares, kind));
         routes.add("GET", "queues", none, QueueRoutes::list);
@@ -152,6 +161,10 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("POST", "users", DryRun.PARAMETERS, UserRoutes::create);
         routes.add("PUT", "users/{user}", DryRun.PARAMETERS, UserRoutes::setPassword);
         routes.add("DELETE", "users/{user}", DryRun.PARAMETERS, UserRoutes::delete);
+        routes.add("GET", "tokens", none, TokenRoutes::list);
+        routes.add("POST", "tokens", none, TokenRoutes::create);
+        routes.add("POST", "tokens/{token}/renew", DryRun.PARAMETERS, TokenRoutes::renew);
+        routes.add("DELETE", "tokens/{token}", DryRun.PARAMETERS, TokenRoutes::revoke);
         routes.add("GET", "acls", none, AclRoutes::list);
         routes.add("POST", "acls", DryRun.PARAMETERS, AclRoutes::create);
         routes.add("DELETE", "acls", AclRoutes.DELETE_PARAMETERS, AclRoutes::delete);

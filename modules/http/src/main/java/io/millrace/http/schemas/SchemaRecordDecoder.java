@@ -4,21 +4,22 @@ import io.millrace.client.KafkaSession;
 import io.millrace.client.deadletter.DeadLetterOrigin;
 import io.millrace.http.rest.message.RecordDecoder;
 import io.millrace.http.schemas.SchemaStore.Lookup;
-import io.millrace.json.JsonValues;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.access.AccessRules;
 import io.millrace.model.record.LogRecord;
+import io.millrace.registry.Decoding;
+import io.millrace.registry.SchemaAnswer;
 import io.millrace.registry.SchemaQuery;
 import io.millrace.registry.rest.RegistryAccess;
-import io.millrace.registry.schema.DecodedRecord.Decoded;
-import io.millrace.registry.schema.FramedPayload;
 import io.millrace.registry.schema.RecordPart;
+import io.millrace.registry.schema.SchemaId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Decodes keys and values with the schemas of the registry. Any thread may use it.
@@ -37,32 +38,31 @@ public final class SchemaRecordDecoder implements RecordDecoder {
     }
 
     @Override
-    public List<Optional<String>> decode(KafkaSession client, RecordPart part, List<TopicMessage> messages)
+    public List<Optional<String>> decode(
+            KafkaSession client, RecordPart part, Decoding decoding, List<TopicMessage> messages)
             throws InterruptedException {
         var access = SchemaRights.of(rules, client);
         var image = client.image();
-        var known = new HashMap<SchemaQuery, Lookup>();
+        var known = new HashMap<SchemaQuery, SchemaAnswer>();
         var decoded = new ArrayList<Optional<String>>(messages.size());
         for (var each : messages) {
             var record = each.message().toLogRecord();
+            Function<SchemaId, SchemaAnswer> schemas =
+                    id -> find(new SchemaQuery(producedTo(image, each.topic(), record), part, id), known, access);
             decoded.add(Optional.ofNullable(each.bytesOf(part))
-                    .flatMap(data -> FramedPayload.read(record.lastHeader(part.header()), data))
-                    .flatMap(framed -> {
-                        var query = new SchemaQuery(producedTo(image, each.topic(), record), part, framed.id());
-                        return decode(framed, query, known, access);
-                    }));
+                    .flatMap(data -> decoding.decode(data, record.lastHeader(part.header()), schemas, _ -> {})));
         }
         return decoded;
     }
 
-    private Optional<String> decode(
-            FramedPayload framed, SchemaQuery query, Map<SchemaQuery, Lookup> known, RegistryAccess access) {
-        if (!known.containsKey(query) && known.size() >= MAX_SCHEMAS) return Optional.empty();
-        var lookup = known.computeIfAbsent(query, _ -> store.findSchemas(query, access));
-        return lookup instanceof Lookup.Found(var schemas, boolean isFirstDefault)
-                        && framed.decode(schemas, isFirstDefault) instanceof Decoded(var value)
-                ? Optional.of(JsonValues.print(value))
-                : Optional.empty();
+    private SchemaAnswer find(SchemaQuery query, Map<SchemaQuery, SchemaAnswer> known, RegistryAccess access) {
+        if (!known.containsKey(query) && known.size() >= MAX_SCHEMAS)
+            return new SchemaAnswer.Missing("too many schemas");
+        return known.computeIfAbsent(
+                query,
+                _ -> store.findSchemas(query, access) instanceof Lookup.Found(var schemas, boolean isFirstDefault)
+                        ? new SchemaAnswer.Found(schemas, isFirstDefault)
+                        : new SchemaAnswer.Missing("not readable"));
     }
 
     /// The topic that a record was serialized for: of a dead letter and of a view, the source.

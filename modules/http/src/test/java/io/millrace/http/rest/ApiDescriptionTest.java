@@ -58,7 +58,7 @@ class ApiDescriptionTest {
                 },
                 (_, _) -> false,
                 new MetricsSources(NOTHING_MEASURED, (_, _) -> Optional.empty()),
-                new RecordCodecs((_, _, _, _) -> List.of(), (_, _, _) -> List.of()),
+                new RecordCodecs((_, _, _, _) -> List.of(), (_, _, _, _) -> List.of()),
                 100);
     }
 

@@ -62,6 +62,7 @@ public final class StorageRoutes {
     private static void write(StorageStatus.TopicStorage topic, JsonOutput out) {
         out.startObject()
                 .field("name", topic.name())
+                .field("topic", topic.name())
                 .field("tiering", topic.tiering().text())
                 .field("local_bytes", topic.localBytes())
                 .field("remote_bytes", topic.remoteBytes())

@@ -40,6 +40,7 @@ public final class DeadLetterRoutes {
             out.startObject().startArray("topics");
             found.forEach((name, each) -> out.startObject()
                     .field("name", name)
+                    .field("topic", name)
                     .field("messages", each.records())
                     .optionalField("waiting", Optional.ofNullable(each.waiting()))
                     .endObject());

@@ -73,6 +73,7 @@ public final class RedriveRoute {
         result.sources()
                 .forEach((name, count) -> out.startObject()
                         .field("name", name)
+                        .field("topic", name)
                         .field("messages", count)
                         .endObject());
         out.endArray()
@@ -83,6 +84,7 @@ public final class RedriveRoute {
         result.unconfirmed()
                 .forEach((name, left) -> out.startObject()
                         .field("name", name)
+                        .field("topic", name)
                         .field("messages", left.records())
                         .field("reason", left.reason())
                         .endObject());

@@ -9,6 +9,8 @@ import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.group.GroupLag;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.group.UnreadMessages;
+import io.millrace.client.produce.NewMessage;
+import io.millrace.client.produce.OffsetTransaction;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.http.rest.group.OffsetsToCommit.Partition;
 import io.millrace.http.rest.route.DryRun;
@@ -117,6 +119,26 @@ public final class GroupOffsetRoutes {
             }
             out.endObject();
         });
+    }
+
+    /// A transaction with the offsets in `json`, which have the form and the conditions of a [#commit].
+    public static OffsetTransaction transaction(
+            RestRequest request, byte[] json, Map<String, List<NewMessage>> messages)
+            throws Problem, IOException, InterruptedException {
+        var wanted = OffsetsToCommit.parse(json);
+        requireWritten(request.kafka(), wanted);
+        var group = request.parameter("group");
+        var members = GroupDescription.find(request.kafka(), group)
+                .map(GroupDescription::members)
+                .orElse(List.of());
+        for (var member : members) {
+            if (member.clientId().equals(KafkaSession.CLIENT_ID)) continue;
+            var read = member.partitions().getOrDefault(wanted.topic(), Set.of());
+            for (var partition : wanted.partitions())
+                if (read.contains(partition.partition()))
+                    throw problem(new CoordinatorRequests(group), Errors.UNKNOWN_MEMBER_ID, wanted.topic(), partition);
+        }
+        return new OffsetTransaction(group, wanted.topic(), offsets(wanted.partitions()), messages);
     }
 
     /// From an offset after the end, the group could not read on.

@@ -1,37 +1,13 @@
 package io.millrace.http.rest.message;
 
-import io.millrace.client.KafkaSession;
 import io.millrace.client.read.StoredMessage;
-import io.millrace.http.rest.message.RecordDecoder.TopicMessage;
 import io.millrace.json.JsonOutput;
-import io.millrace.registry.schema.RecordPart;
 import java.util.List;
 import java.util.Optional;
 
-/// The keys and values of messages that have a schema, as JSON.
-public final class DecodedMessages {
-
-    private final List<StoredMessage> messages;
-    private final List<Optional<String>> keys;
-    private final List<Optional<String>> values;
-
-    /// Decodes messages of any topics.
-    public DecodedMessages(RecordDecoder decoder, KafkaSession client, List<TopicMessage> messages)
-            throws InterruptedException {
-        this.messages = messages.stream().map(TopicMessage::message).toList();
-        this.keys = decoder.decode(client, RecordPart.KEY, messages);
-        this.values = decoder.decode(client, RecordPart.VALUE, messages);
-    }
-
-    DecodedMessages(RecordDecoder decoder, KafkaSession client, String topic, List<StoredMessage> messages)
-            throws InterruptedException {
-        this(
-                decoder,
-                client,
-                messages.stream()
-                        .map(message -> new TopicMessage(topic, message))
-                        .toList());
-    }
+/// Messages with their decoded keys and values, in the same order. What cannot be decoded is empty.
+public record DecodedMessages(
+        List<StoredMessage> messages, List<Optional<String>> keys, List<Optional<String>> values) {
 
     /// Writes the field `decoded`, with the messages by partition and offset.
     void writeTo(JsonOutput out) {
@@ -41,7 +17,7 @@ public final class DecodedMessages {
         out.endObject();
     }
 
-    /// Writes a field for the message with this index, if its key or value has a schema.
+    /// Writes a field for the message with this index, if its key or value is decoded.
     public void writeOne(int index, String name, JsonOutput out) {
         var key = keys.get(index);
         var value = values.get(index);

@@ -3,7 +3,9 @@ package io.millrace.http.rest.message;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.client.read.StoredMessage;
+import io.millrace.json.FieldFilter;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.header.Header;
@@ -19,7 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// @param headerValue in the value of that header, or of any if `headerName` is empty
 /// @param sinceMs     the first timestamp
 /// @param endMs       one past the last timestamp
-record MessageFilter(String text, String key, String headerName, String headerValue, long sinceMs, long endMs) {
+/// @param field       in the value; null for any value
+record MessageFilter(
+        String text,
+        String key,
+        String headerName,
+        String headerValue,
+        long sinceMs,
+        long endMs,
+        @Nullable FieldFilter field) {
 
     MessageFilter {
         text = text.toLowerCase(Locale.ROOT);
@@ -28,12 +38,37 @@ record MessageFilter(String text, String key, String headerName, String headerVa
         headerValue = headerValue.toLowerCase(Locale.ROOT);
     }
 
-    boolean matches(StoredMessage message) {
+    /// The indexes of the messages that match, as they are stored or as they are shown.
+    BitSet select(String topic, List<StoredMessage> messages, MessageDecoding decoding) throws InterruptedException {
+        boolean readsContent = !text.isEmpty() || !key.isEmpty() || field != null;
+        var decoded = readsContent ? decoding.decode(topic, messages) : null;
+        var selected = new BitSet();
+        for (int i = 0; i < messages.size(); i++)
+            selected.set(
+                    i,
+                    decoded == null
+                            ? matches(messages.get(i), "", "")
+                            : matches(
+                                    messages.get(i),
+                                    decoded.keys().get(i).orElse(""),
+                                    decoded.values().get(i).orElse("")));
+        return selected;
+    }
+
+    /// The decoded key and value are empty if they are shown as they are stored.
+    boolean matches(StoredMessage message, String decodedKey, String decodedValue) {
         return message.timestamp() >= sinceMs
                 && message.timestamp() < endMs
-                && contains(message.key(), key)
+                && (contains(message.key(), key) || lower(decodedKey).contains(key))
                 && hasHeader(message.headers())
-                && hasText(message);
+                && (hasText(message)
+                        || lower(decodedKey).contains(text)
+                        || lower(decodedValue).contains(text))
+                && hasField(message.value(), decodedValue);
+    }
+
+    private boolean hasField(@Nullable ByteBuffer value, String decoded) {
+        return field == null || (value != null && field.matches(decoded.isEmpty() ? Utils.utf8(value) : decoded));
     }
 
     private boolean hasText(StoredMessage message) {

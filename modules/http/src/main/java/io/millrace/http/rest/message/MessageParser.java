@@ -13,7 +13,9 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -54,12 +56,14 @@ final class MessageParser {
     /// Messages, and whether they are a batch: then the response is a list, too.
     ///
     /// @param keysJson the key of each message as the client has sent it, for the response
-    record Parsed(List<NewMessage> messages, List<String> keysJson, boolean isBatch) {}
+    /// @param topics   the field `topic` of each message; empty texts where it is missing
+    record Parsed(List<NewMessage> messages, List<String> keysJson, List<String> topics, boolean isBatch) {}
 
     private final byte[] body;
     private final JsonParser parser;
     private final Set<SchemaPart> withSchema;
     private final List<String> keysJson = new ArrayList<>();
+    private final List<String> topics = new ArrayList<>();
 
     private MessageParser(byte[] body, Set<SchemaPart> withSchema) {
         this.withSchema = withSchema;
@@ -77,6 +81,24 @@ final class MessageParser {
             return new MessageParser(toPlainUtf8(body), withSchema).parse();
         } catch (JacksonException e) {
             throw Problem.invalid(JsonStreams.describe(e), NO_MESSAGE);
+        }
+    }
+
+    /// The unchanged JSON of each field of an object that has messages beside other things.
+    static Map<String, byte[]> splitFields(byte[] body, String example) throws Problem {
+        var reader = new MessageParser(toPlainUtf8(body), Set.of());
+        try (var json = reader.parser) {
+            if (json.nextToken() != JsonToken.START_OBJECT) throw Problem.invalid("the body is no object", example);
+            var fields = new HashMap<String, byte[]>();
+            for (var name = json.nextName(); name != null; name = json.nextName()) {
+                var text = reader.readValue(json.nextToken()).json(reader.body);
+                if (fields.put(name, text.getBytes(UTF_8)) != null)
+                    throw Problem.invalid("the body has '%s' twice".formatted(name), example);
+            }
+            if (json.nextToken() != null) throw Problem.invalid("there is more after the object", example);
+            return fields;
+        } catch (JacksonException e) {
+            throw Problem.invalid(JsonStreams.describe(e), example);
         }
     }
 
@@ -112,10 +134,11 @@ final class MessageParser {
             }
         }
         if (messages.isEmpty() && !isArray) throw Problem.invalid("the body is empty", EXAMPLE);
-        return new Parsed(messages, keysJson, isArray || messages.size() > 1);
+        return new Parsed(messages, keysJson, topics, isArray || messages.size() > 1);
     }
 
     private NewMessage readMessage() throws Problem {
+        var topic = "";
         Value key = Value.NULL;
         Value value = null;
         var headers = List.<NamedValue>of();
@@ -141,7 +164,8 @@ final class MessageParser {
                 case "encoding" -> isBase64 = readEncoding(token);
                 case "key_encoding" -> isKeyBase64 = readEncoding(token);
                 case "headers_encoding" -> areHeadersBase64 = readEncoding(token);
-                case "topic", "offset", "decoded", "receipt", "delivery_count" ->
+                case "topic" -> topic = readTopic(token);
+                case "offset", "time", "decoded", "receipt", "delivery_count" ->
                     parser.skipChildren(); // of its reading
                 default -> throw Problem.invalid("a message has no field '%s'".formatted(name), EXAMPLE);
             }
@@ -151,6 +175,7 @@ final class MessageParser {
         var newHeaders = new ArrayList<Header>();
         for (var header : headers) newHeaders.add(header.toHeader(areHeadersBase64));
         keysJson.add(key.json(body));
+        topics.add(topic);
         // Only `millrace consume --json` prints both. Its strings hold the JSON of what it has decoded.
         boolean isJsonInStrings = hasOffset && hasHeaderList;
         return new NewMessage(
@@ -298,6 +323,11 @@ final class MessageParser {
         return Problem.invalid(
                 "a header in a list is an object with a key and a value",
                 "for example [{\"key\": \"region\", \"value\": \"EU\"}]");
+    }
+
+    private String readTopic(JsonToken token) {
+        parser.skipChildren();
+        return token == JsonToken.VALUE_STRING ? parser.getString() : "";
     }
 
     private @Nullable Integer readPartition(JsonToken token) throws Problem {

@@ -1,6 +1,5 @@
 package io.millrace.http.rest.message;
 
-import io.millrace.client.KafkaSession;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.read.TopicReader;
 import java.io.IOException;
@@ -81,7 +80,7 @@ final class MessageSearch {
         }
     }
 
-    private final KafkaSession kafka;
+    private final MessageDecoding decoding;
     private final String topic;
     private final Order order;
     private final MessageFilter filter;
@@ -93,13 +92,13 @@ final class MessageSearch {
     /// @param firsts the first offsets, by partition
     /// @param ends   one past the last offsets, by partition
     MessageSearch(
-            KafkaSession kafka,
+            MessageDecoding decoding,
             String topic,
             Order order,
             MessageFilter filter,
             Map<Integer, Long> firsts,
             Map<Integer, Long> ends) {
-        this.kafka = kafka;
+        this.decoding = decoding;
         this.topic = topic;
         this.order = order;
         this.filter = filter;
@@ -155,11 +154,14 @@ final class MessageSearch {
         var reader = new TopicReader(topic, true);
         reader.seek(scan.partition, first);
         for (long position = first; position < end; ) {
-            for (var message : reader.read(kafka, (int) (end - position))) {
+            var messages = reader.read(decoding.client(), (int) (end - position));
+            var selected = filter.select(topic, messages, decoding);
+            for (int i = 0; i < messages.size(); i++) {
+                var message = messages.get(i);
                 if (message.offset() >= end) break;
                 scanned++;
                 lastRank = Math.max(lastRank, rank(message));
-                if (!filter.matches(message)) continue;
+                if (!selected.get(i)) continue;
                 matching.add(message.copy()); // few may match, and they are kept until the search ends
                 bytes += size(message);
                 if (bytes <= MAX_FOUND_BYTES || matching.size() == 1) continue;

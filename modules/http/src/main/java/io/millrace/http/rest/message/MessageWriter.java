@@ -7,9 +7,13 @@ import io.millrace.json.JsonOutput;
 import io.millrace.json.JsonText;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,10 @@ public final class MessageWriter {
 
     private static final String BASE64 = "base64";
     private static final char REPLACEMENT = '\uFFFD';
+
+    /// Always with milliseconds, so that the texts sort as the times do.
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     private MessageWriter() {}
 
@@ -45,8 +53,14 @@ public final class MessageWriter {
         out.field("topic", topic)
                 .field("partition", message.partition())
                 .field("offset", message.offset())
-                .field("timestamp", message.timestamp());
+                .field("timestamp", message.timestamp())
+                .field("time", time(message.timestamp()));
         writeContent(message, mayBeJson, out);
+    }
+
+    /// A timestamp in ISO 8601, in UTC; null for a message without a timestamp.
+    static @Nullable String time(long timestampMs) {
+        return timestampMs == -1 ? null : TIME.format(Instant.ofEpochMilli(timestampMs));
     }
 
     /// The fields for key, value and headers.

@@ -64,6 +64,7 @@ public final class ProduceRoute implements Route {
                 ? new MessageParser.Parsed(
                         List.of(ofBody(request)),
                         List.of(request.option("key").map(JsonText::quote).orElse("null")),
+                        List.of(topic),
                         false)
                 : MessageParser.parse(request.body().array(), withSchema);
         var messages = parsed.messages();
@@ -73,7 +74,7 @@ public final class ProduceRoute implements Route {
         var idempotencyKey = idempotencyKey(request, topic).orElse(null);
         if (idempotencyKey != null && acks != TopicProducer.ACKS_ALL)
             throw Problem.invalid("an %s needs acks=all".formatted(Problem.IDEMPOTENCY_KEY), "leave acks out");
-        for (var part : withSchema) messages = part.encode(messages, request, encoder);
+        for (var part : withSchema) messages = part.encode(topic, messages, request, encoder);
         var outcomes = new TopicProducer(request.kafka(), topic, acks, idempotencyKey, producers)
                 .write(messages, recognizedBatches);
         if (!parsed.isBatch()) return single(topic, parsed.keysJson().getFirst(), outcomes.getFirst());
@@ -104,7 +105,10 @@ public final class ProduceRoute implements Route {
                 out.startObject().field("topic", topic).field("partition", partition);
                 if (offset < 0) out.nullField("offset");
                 else out.field("offset", offset);
-                out.field("timestamp", timestamp).jsonField("key", keyJson).endObject();
+                out.field("timestamp", timestamp)
+                        .field("time", MessageWriter.time(timestamp))
+                        .jsonField("key", keyJson)
+                        .endObject();
             }
         }
     }

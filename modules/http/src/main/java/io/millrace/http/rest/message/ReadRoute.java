@@ -20,20 +20,31 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// `GET /api/v1/topics/{topic}/messages`: reads messages, from given offsets or as a member of a consumer group.
 public final class ReadRoute implements Route {
 
-    public static final Set<String> PARAMETERS =
-            Set.of("partition", "offset", "since", "max", "timeout", "decode", "group_id", "member_id", "auto_commit");
+    public static final Set<String> PARAMETERS = Set.of(
+            "partition",
+            "offset",
+            "since",
+            "max",
+            "timeout",
+            "decode",
+            "key_as",
+            "value_as",
+            "group_id",
+            "member_id",
+            "auto_commit");
 
     /// A request with the method HEAD ignores these, so that it neither waits nor takes messages from a group.
     public static final Set<String> PARAMETERS_WITH_EFFECT = Set.of("group_id", "member_id", "auto_commit", "timeout");
 
     private static final Set<String> PARAMETERS_WITHOUT_GROUP =
-            Set.of("partition", "offset", "since", "max", "timeout", "decode");
+            Set.of("partition", "offset", "since", "max", "timeout", "decode", "key_as", "value_as");
     private static final Set<String> PARAMETERS_WITH_GROUP =
-            Set.of("group_id", "member_id", "auto_commit", "offset", "max", "timeout", "decode");
+            Set.of("group_id", "member_id", "auto_commit", "offset", "max", "timeout", "decode", "key_as", "value_as");
 
     private static final int DEFAULT_MAX = 500;
     private static final int MAX_MAX = 10_000;
@@ -57,8 +68,9 @@ public final class ReadRoute implements Route {
         int max = (int) request.number("max", DEFAULT_MAX, 1, MAX_MAX);
         long timeoutMs = request.number("timeout", group.isPresent() ? GROUP_TIMEOUT_MS : 0, 0, MAX_TIMEOUT_MS);
         boolean isStream = request.header("Accept").toLowerCase(Locale.ROOT).contains(EventStream.CONTENT_TYPE);
-        if (request.flag("decode", false) && isStream)
-            throw Problem.invalid("a stream has no decoded messages", "leave out decode, or the header Accept");
+        if (decoding(request) != null && isStream)
+            throw Problem.invalid(
+                    "a stream has no decoded messages", "leave out decode, key_as and value_as, or the header Accept");
         var topic = PartitionLeaders.require(request.kafka(), request.parameter("topic"));
         if (group.isPresent()) {
             BrowserRequests.checkChange(request.headers());
@@ -75,6 +87,12 @@ public final class ReadRoute implements Route {
         }
         var messages = source.poll(max, Duration.ofMillis(timeoutMs));
         return respond(request, topic.name(), messages, source);
+    }
+
+    private @Nullable MessageDecoding decoding(RestRequest request) throws Problem {
+        return request.flag("decode", MessageDecoding.isChosenBy(request))
+                ? MessageDecoding.of(request, decoder)
+                : null;
     }
 
     private static GroupMember.Options options(RestRequest request) throws Problem {
@@ -111,8 +129,8 @@ public final class ReadRoute implements Route {
 
     private RestResponse respond(RestRequest request, String topic, List<StoredMessage> messages, MessageSource source)
             throws Problem, InterruptedException {
-        var decoded =
-                request.flag("decode", false) ? new DecodedMessages(decoder, request.kafka(), topic, messages) : null;
+        var decoding = decoding(request);
+        var decoded = decoding == null ? null : decoding.decode(topic, messages);
         return RestResponse.json(200, out -> {
             out.startObject().startArray("messages");
             for (var message : messages) MessageWriter.write(topic, message, out);

@@ -2,6 +2,7 @@ package io.millrace.http.rest.message;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.read.StoredMessage;
+import io.millrace.registry.Decoding;
 import io.millrace.registry.schema.RecordPart;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -21,8 +22,8 @@ public interface RecordDecoder {
         }
     }
 
-    /// One part of each message as JSON, in the same order. Empty for what has no schema that the client may read,
-    /// or does not match it.
-    List<Optional<String>> decode(KafkaSession client, RecordPart part, List<TopicMessage> messages)
+    /// One part of each message as text, in the same order. Empty for what has no schema that the client may read,
+    /// or does not match the schema or the decoding.
+    List<Optional<String>> decode(KafkaSession client, RecordPart part, Decoding decoding, List<TopicMessage> messages)
             throws InterruptedException;
 }

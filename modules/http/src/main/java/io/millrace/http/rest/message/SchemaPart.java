@@ -39,12 +39,11 @@ enum SchemaPart {
     /// The messages with this part encoded, unless it is null.
     ///
     /// @throws Problem that names the first message which does not match
-    List<NewMessage> encode(List<NewMessage> messages, RestRequest request, RecordEncoder encoder)
+    List<NewMessage> encode(String topic, List<NewMessage> messages, RestRequest request, RecordEncoder encoder)
             throws Problem, InterruptedException {
         var subject = request.option(parameter).orElseThrow();
         var json = messages.stream().map(this::in).filter(Objects::nonNull).toList();
-        var results = encoder.encode(request.kafka(), request.parameter("topic"), subject, json)
-                .iterator();
+        var results = encoder.encode(request.kafka(), topic, subject, json).iterator();
         var encoded = new ArrayList<NewMessage>();
         for (var message : messages) {
             encoded.add(

@@ -12,17 +12,20 @@ import io.millrace.http.rest.route.RequestTime;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.route.Route;
+import io.millrace.json.FieldFilter;
 import io.millrace.metadata.image.Topic;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// `GET /api/v1/topics/{topic}/search`: finds messages by text, key, header and time, the newest first. A response
 /// may come before everything is searched; `next_offsets` is then the `offset` of the next request.
@@ -35,6 +38,10 @@ public final class SearchRoute implements Route {
     public static final Set<String> PARAMETERS = Set.of(
             "text",
             "key",
+            "field",
+            "key_as",
+            "value_as",
+            "from_offset",
             "header",
             "header_value",
             "partition",
@@ -68,11 +75,12 @@ public final class SearchRoute implements Route {
                 request.option("header").orElse(""),
                 request.option("header_value").orElse(""),
                 time(request, "since", Long.MIN_VALUE),
-                time(request, "until", Long.MAX_VALUE));
+                time(request, "until", Long.MAX_VALUE),
+                field(request));
         var timeout = Duration.ofMillis(request.number("timeout", 0, 0, MAX_TIMEOUT_MS));
         var result =
                 timeout.isZero() ? search(request, topic, filter, max) : await(request, topic, filter, max, timeout);
-        var decoded = new DecodedMessages(decoder, request.kafka(), topic.name(), result.messages());
+        var decoded = MessageDecoding.of(request, decoder).decode(topic.name(), result.messages());
         return RestResponse.json(200, out -> {
             out.startObject().startArray("messages");
             for (var message : result.messages()) MessageWriter.write(topic.name(), message, false, out);
@@ -87,8 +95,23 @@ public final class SearchRoute implements Route {
         });
     }
 
+    private static @Nullable FieldFilter field(RestRequest request) throws Problem {
+        var text = request.option("field").orElse("");
+        if (text.isEmpty()) return null;
+        return FieldFilter.parse(text)
+                .orElseThrow(() -> Problem.invalid("field is PATH=VALUE", "for example customer.city=Oslo"));
+    }
+
+    private static Map<Integer, Long> notBefore(RestRequest request, Map<Integer, Long> firsts) throws Problem {
+        long from = request.number("from_offset", 0, 0, Long.MAX_VALUE);
+        var limited = new TreeMap<>(firsts);
+        limited.replaceAll((_, first) -> Math.max(first, from));
+        return limited;
+    }
+
     private static Order order(RestRequest request) throws Problem {
-        return switch (request.option("order").orElse("newest")) {
+        return switch (request.option("order")
+                .orElse(request.option("from_offset").isPresent() ? "oldest" : "newest")) {
             case "newest" -> Order.NEWEST;
             case "oldest" -> Order.OLDEST;
             default -> throw Problem.invalid("order is newest or oldest", "leave it out for newest");
@@ -100,7 +123,7 @@ public final class SearchRoute implements Route {
         return text.isPresent() ? RequestTime.parse(name, text.get()) : defaultMs;
     }
 
-    private static Result search(RestRequest request, Topic topic, MessageFilter filter, int max)
+    private Result search(RestRequest request, Topic topic, MessageFilter filter, int max)
             throws Problem, IOException, InterruptedException {
         var order = order(request);
         var partitions = partitions(request, topic);
@@ -123,7 +146,14 @@ public final class SearchRoute implements Route {
         reachable.keySet().retainAll(partitions);
         reachable.keySet().retainAll(firsts.keySet());
         requireAny(topic, partitions, reachable.keySet());
-        var result = new MessageSearch(kafka, topic.name(), order, filter, firsts, reachable).run(max);
+        var result = new MessageSearch(
+                        MessageDecoding.of(request, decoder),
+                        topic.name(),
+                        order,
+                        filter,
+                        notBefore(request, firsts),
+                        reachable)
+                .run(max);
         partitions.removeAll(reachable.keySet());
         partitions.addAll(result.missing());
         return new Result(result.messages(), result.next(), result.isComplete(), result.scanned(), partitions);
@@ -172,15 +202,16 @@ public final class SearchRoute implements Route {
         partitions.removeAll(reachable.keySet());
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         long scanned = 0;
+        var decoding = MessageDecoding.of(request, decoder);
         List<StoredMessage> found = new ArrayList<>();
         try (var source = new PartitionSource(kafka, topic.name(), reachable, newRecords)) {
             while (found.isEmpty()) {
                 var left = Duration.ofNanos(deadlineNs - System.nanoTime());
                 if (!left.isPositive()) break;
-                for (var message : source.poll(max, left)) {
-                    scanned++;
-                    if (filter.matches(message)) found.add(message.copy());
-                }
+                var messages = source.poll(max, left);
+                scanned += messages.size();
+                filter.select(topic.name(), messages, decoding).stream()
+                        .forEach(i -> found.add(messages.get(i).copy()));
             }
             next.putAll(source.nextOffsets());
             return new Result(found, next, true, scanned, partitions);

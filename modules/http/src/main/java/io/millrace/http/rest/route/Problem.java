@@ -150,8 +150,10 @@ public final class Problem extends Exception {
                 new Problem(
                         404, "no such topic or partition", detail, "GET /api/v1/topics lists the topics", code.name());
             case GROUP_ID_NOT_FOUND -> new Problem(404, "no such group", detail, "", code.name());
-            case TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED, CLUSTER_AUTHORIZATION_FAILED ->
-                missingRight(detail, code);
+            case TOPIC_AUTHORIZATION_FAILED,
+                    GROUP_AUTHORIZATION_FAILED,
+                    TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                    CLUSTER_AUTHORIZATION_FAILED -> missingRight(detail, code);
             case GROUP_SUBSCRIBED_TO_TOPIC ->
                 new Problem(
                         409,
@@ -185,6 +187,15 @@ public final class Problem extends Exception {
                         "to turn it on, start the nodes with --set "
                                 + "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                         code.name());
+            case DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_OWNER_MISMATCH ->
+                new Problem(
+                        403,
+                        "other login needed",
+                        detail,
+                        "log in as the owner, not with a token: curl --user NAME",
+                        code.name());
+            case DELEGATION_TOKEN_NOT_FOUND ->
+                new Problem(404, "no such token", detail, "GET /api/v1/tokens lists the tokens", code.name());
             case THROTTLING_QUOTA_EXCEEDED -> new Problem(429, "quota exceeded", detail, "retry later", code.name());
             default -> ofOther(code, detail);
         };

@@ -7,6 +7,7 @@ import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.share.LeasedMessages;
 import io.millrace.client.share.ReceiveOptions;
 import io.millrace.client.share.ShareClient;
+import io.millrace.http.rest.message.MessageDecoding;
 import io.millrace.http.rest.message.RecordDecoder;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
@@ -46,6 +47,7 @@ public final class ReceiveRoute implements Route {
 
     @Override
     public RestResponse handle(RestRequest request) throws Problem, IOException, InterruptedException {
+        var decoding = MessageDecoding.of(request, decoder);
         var group = ShareRequest.group(request);
         var bytes = ShareRequest.body(request, MAX_BODY_BYTES);
         var body = RequestJson.parse(bytes.length == 0 ? NO_FIELDS : bytes, EXAMPLE, json -> read(group, json));
@@ -56,7 +58,9 @@ public final class ReceiveRoute implements Route {
                     200,
                     out -> out.startObject().startArray("messages").endArray().endObject());
         }
-        return new ReceivedMessages(group, messages, request.kafka(), body.isDecoded() ? decoder : null).respond();
+        return new ReceivedMessages(
+                        group, messages, body.isDecoded() || MessageDecoding.isChosenBy(request) ? decoding : null)
+                .respond();
     }
 
     /// A queue that reads another topic has none with its own name. Its worker is told which topics to ask for.

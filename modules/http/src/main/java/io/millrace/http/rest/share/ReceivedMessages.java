@@ -1,10 +1,8 @@
 package io.millrace.http.rest.share;
 
-import io.millrace.client.KafkaSession;
 import io.millrace.client.share.LeasedMessages;
-import io.millrace.http.rest.message.DecodedMessages;
+import io.millrace.http.rest.message.MessageDecoding;
 import io.millrace.http.rest.message.MessageWriter;
-import io.millrace.http.rest.message.RecordDecoder;
 import io.millrace.http.rest.message.RecordDecoder.TopicMessage;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.http.rest.route.StreamedBody;
@@ -20,15 +18,15 @@ final class ReceivedMessages implements StreamedBody {
 
     private final String group;
     private final LeasedMessages messages;
-    private final KafkaSession kafka;
-    private final @Nullable RecordDecoder decoder;
+
+    private final @Nullable MessageDecoding decoder;
     private final JsonOutput json = new JsonOutput().startObject().startArray("messages");
 
     /// @param decoder null if the client does not want messages decoded by their schemas
-    ReceivedMessages(String group, LeasedMessages messages, KafkaSession kafka, @Nullable RecordDecoder decoder) {
+    ReceivedMessages(String group, LeasedMessages messages, @Nullable MessageDecoding decoder) {
         this.group = group;
         this.messages = messages;
-        this.kafka = kafka;
+
         this.decoder = decoder;
     }
 
@@ -70,12 +68,9 @@ final class ReceivedMessages implements StreamedBody {
         var page = messages.nextPage();
         var decoded = decoder == null
                 ? null
-                : new DecodedMessages(
-                        decoder,
-                        kafka,
-                        page.stream()
-                                .map(leased -> new TopicMessage(leased.topic(), leased.message()))
-                                .toList());
+                : decoder.decode(page.stream()
+                        .map(leased -> new TopicMessage(leased.topic(), leased.message()))
+                        .toList());
         for (int i = 0; i < page.size(); i++) {
             var leased = page.get(i);
             MessageWriter.writeFields(leased.topic(), leased.message(), json.startObject());

@@ -38,7 +38,8 @@ final class MessageWriterTest {
 
     @Test
     void aValueThatIsJsonStandsAsItIs() {
-        var expected = "{\"topic\":\"orders\",\"partition\":3,\"offset\":77,\"timestamp\":1000,\"key\":\"7\","
+        var expected = "{\"topic\":\"orders\",\"partition\":3,\"offset\":77,\"timestamp\":1000,"
+                + "\"time\":\"1970-01-01T00:00:01.000Z\",\"key\":\"7\","
                 + "\"value\":{\"id\": 12345678901234567890,\"p\":1.10},\"headers\":{}}";
         var value = "{\"id\": 12345678901234567890,\"p\":1.10}";
         assertEquals(expected, write(message("7".getBytes(UTF_8), value.getBytes(UTF_8))));

@@ -29,7 +29,7 @@ final class ReadRouteTest {
         var route = new ReadRoute(
                 newRecords,
                 new GroupMembers(newRecords, (_, _) -> false),
-                (_, part, data) -> data.stream()
+                (_, part, _, data) -> data.stream()
                         .map(each -> Optional.ofNullable(each.bytesOf(part))
                                 .map(bytes -> "decoded " + UTF_8.decode(bytes.duplicate())))
                         .toList());

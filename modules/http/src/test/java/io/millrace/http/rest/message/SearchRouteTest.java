@@ -28,7 +28,8 @@ final class SearchRouteTest {
         var newRecords = new NewRecords((_, _, _) -> new FetchResponseData(), new Semaphore(10));
         var route = new SearchRoute(
                 newRecords,
-                (_, _, data) -> data.stream().map(_ -> Optional.<String>empty()).toList());
+                (_, _, _, data) ->
+                        data.stream().map(_ -> Optional.<String>empty()).toList());
         var request = new RestRequest(
                 topic,
                 Map.of("topic", TopicInMemory.NAME),

@@ -1,0 +1,112 @@
+package io.millrace.client.security;
+
+import io.millrace.client.Call;
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.client.plan.Step;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
+import org.apache.kafka.common.message.DescribeDelegationTokenRequestData;
+import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
+import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
+import org.apache.kafka.common.protocol.Errors;
+
+/// Creates, renews and revokes the delegation tokens of a user.
+public final class Tokens {
+
+    /// Asks for the cluster's default time, or for a revocation at once.
+    private static final long NO_TIME = -1;
+
+    /// @param secret      in base64, as Kafka's tools print it
+    /// @param maxExpiryMs up to when it can be renewed
+    public record Token(String id, String owner, String secret, long expiryMs, long maxExpiryMs) {
+
+        private byte[] hmac() {
+            return Base64.getDecoder().decode(secret);
+        }
+
+        @Override
+        public String toString() {
+            return "token %s of %s".formatted(id, owner);
+        }
+    }
+
+    /// Moves the expiry of a token as far as the cluster allows.
+    public record Renew(Token token) implements Step {
+
+        @Override
+        public String description() {
+            return "renew " + token;
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            var request =
+                    new RenewDelegationTokenRequestData().setHmac(token.hmac()).setRenewPeriodMs(NO_TIME);
+            check(kafka.send(Call.of(request)).errorCode());
+        }
+    }
+
+    /// Ends a token, and the logins with it.
+    public record Revoke(Token token) implements Step {
+
+        @Override
+        public String description() {
+            return "revoke " + token;
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws IOException, InterruptedException {
+            var request =
+                    new ExpireDelegationTokenRequestData().setHmac(token.hmac()).setExpiryTimePeriodMs(NO_TIME);
+            check(kafka.send(Call.of(request)).errorCode());
+        }
+    }
+
+    private Tokens() {}
+
+    /// @param lifetimeMs for how long it can be renewed; 0 for the limit of the cluster
+    public static Token create(RequestSender kafka, long lifetimeMs) throws IOException, InterruptedException {
+        var token = kafka.send(Call.of(new CreateDelegationTokenRequestData().setMaxLifetimeMs(lifetimeMs)));
+        check(token.errorCode());
+        return new Token(
+                token.tokenId(),
+                token.principalName(),
+                Base64.getEncoder().encodeToString(token.hmac()),
+                token.expiryTimestampMs(),
+                token.maxTimestampMs());
+    }
+
+    /// The tokens that the user may see.
+    public static List<Token> list(RequestSender kafka) throws IOException, InterruptedException {
+        var response = kafka.send(Call.of(new DescribeDelegationTokenRequestData().setOwners(null)));
+        check(response.errorCode());
+        return response.tokens().stream()
+                .map(token -> new Token(
+                        token.tokenId(),
+                        token.principalName(),
+                        Base64.getEncoder().encodeToString(token.hmac()),
+                        token.expiryTimestamp(),
+                        token.maxTimestamp()))
+                .toList();
+    }
+
+    /// @throws ClientException if the user sees no token with this id
+    public static Token require(RequestSender kafka, String id) throws IOException, InterruptedException {
+        for (var token : list(kafka)) if (token.id().equals(id)) return token;
+        throw ClientException.refused(
+                Errors.DELEGATION_TOKEN_NOT_FOUND, Optional.of("it does not exist"), "token " + id);
+    }
+
+    private static void check(short errorCode) throws ClientException {
+        var code = Errors.forCode(errorCode);
+        if (code == Errors.NONE) return;
+        var reason = code == Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
+                ? "a client without a login, or with such a token, cannot manage them"
+                : code.message();
+        throw ClientException.refused(code, Optional.of(reason), "delegation tokens");
+    }
+}

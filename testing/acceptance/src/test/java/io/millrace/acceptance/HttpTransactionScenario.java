@@ -1,0 +1,47 @@
+package io.millrace.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/// Tests writing messages and committing offsets in one request.
+@ExtendWith(SharedBroker.class)
+@MillraceOnly("Kafka has no HTTP port")
+@Tag("full")
+class HttpTransactionScenario {
+
+    @Test
+    void messagesAndOffsetsAreCommittedTogetherAndOnce(BrokerProcess broker) {
+        var api = HttpApi.of(broker);
+        var in = TestTopics.create(broker, "orders", 1);
+        var out = TestTopics.create(broker, "invoices", 2);
+        api.expect(200, "PATCH", "topics/" + out, "{\"config\": {\"max.message.bytes\": 1000}}");
+        var group = "consumer-groups/" + in;
+        api.expect(201, "POST", "topics/" + in + "/messages", "{\"value\": 1}".repeat(3));
+        api.get("topics/%s/messages?group_id=%1$s&auto_commit=false&timeout=30000".formatted(in));
+
+        api.expect(413, "POST", group + "/transactions", body(in, 2, out, "x".repeat(2_000)));
+        assertEquals(0, api.get(group + "/offsets").at("/offsets/0/offset").asInt());
+        api.expect(201, "POST", group + "/transactions", body(in, 2, out, "once"));
+        api.expect(200, "POST", group + "/transactions", body(in, 2, out, "once"));
+        api.expect(409, "POST", group + "/transactions", body(in, 1, out, "stale"));
+        api.expect(400, "POST", group + "/transactions", body(in, 4, out, "after the end"));
+
+        assertEquals(2, api.get(group + "/offsets").at("/offsets/0/offset").asInt());
+        assertEquals(
+                List.of("first", "once"),
+                api.get("topics/" + out + "/messages").findValuesAsText("value").stream()
+                        .sorted()
+                        .toList());
+    }
+
+    private static String body(String in, int offset, String out, String value) {
+        return """
+    {"offsets": {"topic": "%s", "partitions": [{"partition": 0, "offset": %d}]},
+     "messages": [{"topic": "%s", "partition": 0, "value": "first"},
+                  {"topic": "%3$s", "partition": 1, "value": "%s"}]}""".formatted(in, offset, out, value);
+    }
+}
