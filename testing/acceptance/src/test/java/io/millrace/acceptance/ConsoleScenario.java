@@ -156,6 +156,24 @@ class ConsoleScenario {
     }
 
     @Test
+    void theBrowserDecodesLongKeysFiltersByFieldAndJumpsToAnOffset(BrokerProcess broker) {
+        var topic = TestTopics.create(broker, "console-numbers", 1);
+        HttpApi.of(broker).expect(201, "POST", "topics/" + topic + "/messages", """
+    {"keyBase64": "AAAAAAAAACo=", "value": {"city": "Oslo"}}
+    {"keyBase64": "AAAAAAAAAMg=", "value": {"city": "Rome"}}""".repeat(2));
+        open(broker, "#/topics/" + topic);
+        browser.awaitText(".message .key", "\\x00");
+        assertTrue(browser.text(".message-headings").contains("Key"));
+        browser.click("[name=key_as] [value=long]");
+        browser.awaitText(".message .key", "42");
+        browser.type("[name=field]", "city=Oslo");
+        browser.type("[name=from_offset]", "1");
+        browser.clickText("Search");
+        browser.awaitText(".status", "1 found in 3 messages");
+        assertEquals("0:2", browser.text(".message .place"));
+    }
+
+    @Test
     void aViewNamesItsSourceAndShowsMatchingMessages(BrokerProcess broker) {
         var topic = TestTopics.create(broker, "console-source", 1);
         ViewScenario.createView(broker, topic);

@@ -15,23 +15,38 @@ const PAGE = 50;
 /// The live view forgets older ones.
 const MAX_LIVE = 500;
 
-const FIELDS = ['text', 'key', 'header', 'since', 'until', 'partition', 'order'];
+/// The fields below "More filters".
+const FURTHER_FIELDS = ['key', 'header', 'since', 'until', 'order'];
+
+const FILTERS = ['text', 'field', 'partition', 'from_offset', 'key', 'header', 'since', 'until'];
+
+const DECODINGS = {
+  '': 'automatic', schema: 'schema, no union types', text: 'text', hex: 'hex',
+  short: 'Short', int: 'Integer', long: 'Long', float: 'Float', double: 'Double',
+};
 
 export async function showMessages(content, topic, {query, signal}) {
   const input = (name, attributes) => h('input', {name, value: query.get(name) || '', autocomplete: 'off', ...attributes});
+  const select = (name, choices) => h('select', {name, change: () => form.requestSubmit()},
+    Object.entries(choices).map(([value, label]) => h('option', {value, selected: (query.get(name) || '') === value}, label)));
   const form = h('form', {class: 'search', role: 'search'},
     input('text', {type: 'search', placeholder: 'Key, value or header', 'aria-label': 'Text'}),
     h('button', {class: 'primary'}, 'Search'),
-    h('details', {open: FIELDS.slice(1).some(name => query.get(name))},
+    h('div', {class: 'fields'},
+      h('label', null, 'Field of the value', input('field', {placeholder: 'path.to.field=value'})),
+      h('label', null, 'Partition', input('partition', {type: 'number', min: 0, placeholder: 'all'})),
+      h('label', null, 'Jump to offset', input('from_offset', {type: 'number', min: 0})),
+      h('label', null, 'Keys as', select('key_as', DECODINGS)),
+      h('label', null, 'Values as', select('value_as', DECODINGS))),
+    h('details', {open: FURTHER_FIELDS.some(name => query.get(name))},
       h('summary', null, 'More filters'),
       h('div', {class: 'fields'},
         h('label', null, 'Key', input('key')),
         h('label', null, 'Header', input('header', {placeholder: 'name or name=value'})),
         h('label', null, 'From', input('since', {type: 'datetime-local', step: 1})),
         h('label', null, 'Until', input('until', {type: 'datetime-local', step: 1})),
-        h('label', null, 'Partition', input('partition', {type: 'number', min: 0, placeholder: 'all'})),
         h('label', null, 'Order', h('select', {name: 'order'},
-          h('option', {value: ''}, 'newest first'),
+          h('option', {value: ''}, query.get('from_offset') ? 'from the offset on' : 'newest first'),
           h('option', {value: 'oldest', selected: query.get('order') === 'oldest'}, 'oldest first'))))));
   const live = h('button', {type: 'button', 'aria-pressed': 'false', click: () => toggleLive()}, 'Live');
   const list = h('ol', {class: 'messages', 'aria-label': 'Messages'});
@@ -44,7 +59,7 @@ export async function showMessages(content, topic, {query, signal}) {
       h('button', {type: 'button', click: () => produce(topic, null, () => live.getAttribute('aria-pressed') === 'true' || restart())}, 'Write a message'),
       h('button', {type: 'button', class: 'wide', click: () => download(`${topic}.csv`, 'text/csv;charset=utf-8', toCsv(shown))}, 'Save as CSV'),
       h('button', {type: 'button', class: 'wide', click: () => download(`${topic}.jsonl`, 'application/x-ndjson', toLines(shown))}, 'Save as JSON')),
-    status, list, h('div', {class: 'toolbar'}, more, stop));
+    status, headings(), list, h('div', {class: 'toolbar'}, more, stop));
 
   form.addEventListener('submit', event => {
     event.preventDefault();
@@ -59,10 +74,12 @@ export async function showMessages(content, topic, {query, signal}) {
     return {
       text: query.get('text'), key: query.get('key'), header, header_value: value.join('='),
       since: milliseconds(query.get('since')), until: milliseconds(query.get('until')), partition: query.get('partition'),
+      field: query.get('field'), from_offset: query.get('from_offset'),
+      key_as: query.get('key_as') || 'lossless', value_as: query.get('value_as') || 'lossless',
     };
   };
 
-  const hasFilter = FIELDS.some(name => name !== 'order' && query.get(name));
+  const hasFilter = FILTERS.some(name => query.get(name));
   let running = new AbortController();
   let next = '';
   let scanned = 0;
@@ -98,7 +115,8 @@ export async function showMessages(content, topic, {query, signal}) {
         shown.push(...messages);
         list.append(...messages.map(message => row(topic, message)));
         replace(status, isComplete && !shown.length
-          ? scanned === 0 ? 'No messages here yet.' : `None of ${plural(scanned, 'message')} matches.`
+          ? scanned === 0 ? (query.get('from_offset') ? 'No messages from this offset on.' : 'No messages here yet.')
+            : `None of ${plural(scanned, 'message')} matches.`
           : hasFilter ? `${count(shown.length)} found in ${plural(scanned, 'message')}` : plural(shown.length, 'message'),
           missingText(missing));
       }
@@ -126,7 +144,7 @@ export async function showMessages(content, topic, {query, signal}) {
     let received = 0;
     let skipped = false;
     missing = [];
-    if (query.get('order') === 'oldest') {
+    if (query.get('order') === 'oldest' || query.get('from_offset')) {
       shown.length = 0;
       list.replaceChildren();
     }
@@ -163,7 +181,7 @@ export async function showMessages(content, topic, {query, signal}) {
   await search();
 }
 
-/// The messages of a response. What has a schema gets its contents as JSON.
+/// The messages of a response. What the node has decoded gets that text, too.
 function decoded(found) {
   return found.messages.map(message => {
     const contents = found.decoded[`${message.partition}:${message.offset}`];
@@ -191,6 +209,10 @@ function milliseconds(local) {
   return Number.isNaN(ms) ? '' : ms;
 }
 
+function headings() {
+  return h('div', {class: 'message-headings'}, ['Time', 'Partition:offset', 'Key', 'Value'].map(name => h('span', null, name)));
+}
+
 /// A message in one line; a click shows all of it.
 function row(topic, message) {
   const details = h('div', {class: 'details', hidden: true});
@@ -212,12 +234,17 @@ function isoTime(ms) {
   return Number.isNaN(date.getTime()) ? null : date.toISOString();
 }
 
+/// Small binary numbers are valid UTF-8, but their zeros would show as boxes.
+function withoutControls(text) {
+  return text.replace(/[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]/g, control => '\\x' + control.charCodeAt(0).toString(16).padStart(2, '0'));
+}
+
 /// The begin of a text, in one line.
 export function line(text, encoding) {
   if (text === null) return h('i', null, 'none');
   if (encoding === 'base64') return h('i', null, `binary, ${count(size(text))} bytes`);
   if (text === '') return h('i', null, 'empty');
-  return text.slice(0, 300);
+  return withoutControls(text.slice(0, 300));
 }
 
 function size(base64) {
@@ -229,6 +256,7 @@ const MAX_SHOWN = 100_000;
 
 /// Everything about a message, as the content of an element.
 export function all(topic, message) {
+  const key = message.shownKey ?? message.key;
   const isBinary = message.encoding === 'base64' && !message.shownValue;
   const contents = message.shownValue ?? message.value;
   const text = contents === null ? null : isBinary ? hex(contents) : prettyJson(contents);
@@ -240,7 +268,7 @@ export function all(topic, message) {
       h('dt', null, 'Partition'), h('dd', null, message.partition),
       h('dt', null, 'Offset'), h('dd', null, message.offset),
       h('dt', null, 'Time'), h('dd', null, time(message.timestamp)),
-      h('dt', null, 'Key'), h('dd', {class: 'text'}, message.shownKey ?? message.key ?? h('i', null, 'none')),
+      h('dt', null, 'Key'), h('dd', {class: 'text'}, key === null ? h('i', null, 'none') : withoutControls(key)),
       headers.map(([name, one]) => [h('dt', null, name), h('dd', {class: 'text'}, one ?? h('i', null, 'none'))])),
     value,
     text !== null && text.length > MAX_SHOWN && h('button', {type: 'button', click: event => {
