@@ -111,7 +111,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
     static Map<String, String> furtherConfig(ExistingTopics existing, String topic)
             throws IOException, InterruptedException {
         var config = existing.config(topic);
-        QUEUE_SETTINGS.forEach(config::remove);
+        config.keySet().removeAll(QUEUE_SETTINGS);
         return config;
     }
 

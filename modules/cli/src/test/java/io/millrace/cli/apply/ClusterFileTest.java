@@ -1,5 +1,6 @@
 package io.millrace.cli.apply;
 
+import java.nio.charset.Charset;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -32,7 +33,7 @@ class ClusterFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
-    void aFileFromWindowsIsRead(String encoding) throws Exception {
+    void aFileFromWindowsIsRead(Charset encoding) throws Exception {
         var text = "\uFEFF---\r\n# Björn 🙂\r\ntopics:\r\n- name: orders  \r\n---\r\n";
         assertEquals(
                 "orders",
