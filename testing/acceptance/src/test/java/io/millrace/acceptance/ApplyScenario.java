@@ -98,6 +98,7 @@ class ApplyScenario {
                 "topics: [{name: new}]\nschemas: [{subject: orders-value, type: avro, schema: '\"int\"'}]", "line 2");
         assertRefused("topics: [{name: new}]\nschemas: [{subject: new-value, type: avro, schema: nonsense}]", "line 2");
         assertRefused("topics: [{name: new}]\nusers: [{name: shop, password-env: SHOP}]", "SHOP is not set");
+        assertRefused("queues: [{name: new, topic: ordres}]", "line 1: topic ordres: it does not exist");
         assertRefused("topics: []", "which view orders.eu needs", "--prune", "--yes");
         assertRefused("topics: []\nviews: []", "which queue audit needs", "--prune", "--yes");
         assertRefused("topics: [{name: orders}, {name: jobs}]\nqueues: []", "which the file needs", "--prune", "--yes");

@@ -2,6 +2,7 @@ package io.millrace.cli.apply;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
+import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
@@ -45,8 +46,9 @@ final class Changes {
             add(planning.call());
         } catch (Exception e) {
             var failure = command.explain(e);
-            throw new CommandException(
-                    failure.exitCode(), entry.place() + ": " + failure.getMessage(), failure.hint(), e);
+            // the cluster's own words name the object
+            var cause = (e instanceof ClientException ? e : failure).getMessage();
+            throw new CommandException(failure.exitCode(), entry.place() + ": " + cause, failure.hint(), e);
         }
     }
 
