@@ -13,7 +13,11 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -224,9 +228,10 @@ class AdministrationScenario {
         }
         assertDone(run(row, entrance, true));
         assertEquals(before, state(row), "after a dry run");
-        assertDone(run(row, entrance, false));
+        var done = run(row, entrance, false);
+        assertDone(done);
         var after = state(row);
-        assertNotEquals(before, after);
+        assertNotEquals(before, after, done.text());
         return after;
     }
 
@@ -306,6 +311,10 @@ class AdministrationScenario {
 
     /// Everything that has the name of this run.
     private String state(Row row) {
+        if (row.existing().contains("dead letter"))
+            Await.until(
+                    "the markers of a redrive",
+                    () -> end(IsolationLevel.READ_COMMITTED) == end(IsolationLevel.READ_UNCOMMITTED));
         var state = new TreeSet<String>();
         for (var topic : List.of("@", "@.view", "dlq.@")) {
             var found = send(broker.api, "GET topics/" + topic);
@@ -337,6 +346,14 @@ class AdministrationScenario {
                     + send(broker.api.as(named("@"), NEW_PASSWORD), "GET topics")
                             .status());
         return String.join("\n", state).replace(named("@"), "@");
+    }
+
+    private long end(IsolationLevel isolation) {
+        var partition = new TopicPartition(named("@"), 0);
+        return TestTopics.get(
+                        admin.listOffsets(Map.of(partition, OffsetSpec.latest()), new ListOffsetsOptions(isolation))
+                                .partitionResult(partition))
+                .offset();
     }
 
     private AclBinding denial(String permission) {

@@ -1,6 +1,5 @@
 package io.millrace.cli.apply;
 
-import java.nio.charset.Charset;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,6 +11,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import java.io.ByteArrayInputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
