@@ -2,7 +2,6 @@ package io.millrace.cli.storage;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.client.storage.BackupTable;
 import io.millrace.client.storage.StorageRequests;
 import org.apache.kafka.clients.admin.Admin;
@@ -23,11 +22,9 @@ final class StorageBackups extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        try (var nodes = NodeConnections.of(admin)) {
-            var table = new BackupTable(new StorageRequests(nodes).backups());
-            if (json) print(table.tree());
-            else table.lines(System.currentTimeMillis()).forEach(out()::println);
-        }
+        var table = new BackupTable(new StorageRequests(kafka()).backups());
+        if (json) print(table.tree());
+        else table.lines(System.currentTimeMillis()).forEach(out()::println);
         return ExitCode.OK;
     }
 }

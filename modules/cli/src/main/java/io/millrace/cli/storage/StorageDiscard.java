@@ -5,9 +5,9 @@ import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
+import io.millrace.client.FieldNames;
 import io.millrace.client.storage.Discard;
-import io.millrace.json.Json;
+import io.millrace.client.storage.StorageDocuments;
 import io.millrace.model.storage.StorageAnswer.Discarded;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
@@ -43,25 +43,14 @@ final class StorageDiscard extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        try (var nodes = NodeConnections.of(admin)) {
-            var discard = Discard.plan(nodes, includesMissing, sum -> report("found", sum));
-            if (!dryRun)
-                confirmation.require(
-                        context(),
-                        "Discard %s? Their records are lost permanently.".formatted(describe(discard.planned())));
-            var total = dryRun ? discard.planned() : discard.run(sum -> report("discarded", sum));
-            if (json)
-                print(Json.object(
-                        "dryRun",
-                        dryRun,
-                        "objects",
-                        total.objects(),
-                        "bytes",
-                        total.bytes(),
-                        "missing",
-                        total.missing()));
-            else out().println((dryRun ? "would discard " : "discarded ") + describe(total));
-        }
+        var discard = Discard.plan(kafka(), includesMissing, sum -> report("found", sum));
+        if (!dryRun)
+            confirmation.require(
+                    context(),
+                    "Discard %s? Their records are lost permanently.".formatted(describe(discard.planned())));
+        var total = dryRun ? discard.planned() : discard.run(sum -> report("discarded", sum));
+        if (json) print(new StorageDocuments(FieldNames.CAMEL_CASE).discarded(total, dryRun));
+        else out().println((dryRun ? "would discard " : "discarded ") + describe(total));
         return ExitCode.OK;
     }
 

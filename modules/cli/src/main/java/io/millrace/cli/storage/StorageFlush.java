@@ -3,10 +3,10 @@ package io.millrace.cli.storage;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.cli.command.TimestampFormat;
+import io.millrace.client.FieldNames;
+import io.millrace.client.storage.StorageDocuments;
 import io.millrace.client.storage.StorageRequests;
-import io.millrace.json.Json;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,19 +26,16 @@ final class StorageFlush extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        try (var nodes = NodeConnections.of(admin)) {
-            var flushed = new StorageRequests(nodes)
-                    .await(
-                            new StorageQuery.Flush(ThreadLocalRandom.current().nextLong()),
-                            StorageAnswer.Flushed.class,
-                            progress -> note("%s, %s left"
-                                    .formatted(
-                                            uploaded(progress),
-                                            CountFormat.format(progress.pendingRecords(), "record"))));
-            if (json) printJson(flushed);
-            else printText(flushed);
-            return flushed.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
-        }
+        var flushed = new StorageRequests(kafka())
+                .await(
+                        new StorageQuery.Flush(ThreadLocalRandom.current().nextLong()),
+                        StorageAnswer.Flushed.class,
+                        progress -> note("%s, %s left"
+                                .formatted(
+                                        uploaded(progress), CountFormat.format(progress.pendingRecords(), "record"))));
+        if (json) print(new StorageDocuments(FieldNames.CAMEL_CASE).flushed(flushed, FieldNames.CAMEL_CASE.object()));
+        else printText(flushed);
+        return flushed.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     private static String uploaded(StorageAnswer.Flushed flushed) {
@@ -53,19 +50,5 @@ final class StorageFlush extends AdminCommand {
         if (!flushed.notTiered().isEmpty())
             out().println("not tiered, so without records in the store: " + String.join(", ", flushed.notTiered()));
         for (var problem : flushed.problems()) out().println("NOT FLUSHED: " + problem);
-    }
-
-    private void printJson(StorageAnswer.Flushed flushed) {
-        print(Json.object(
-                "uploadedRecords",
-                flushed.uploadedRecords(),
-                "pendingRecords",
-                flushed.pendingRecords(),
-                "backupMs",
-                flushed.backupWallMs() == 0 ? null : flushed.backupWallMs(),
-                "notTiered",
-                flushed.notTiered(),
-                "problems",
-                flushed.problems()));
     }
 }

@@ -4,17 +4,15 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.cli.command.Table;
+import io.millrace.client.FieldNames;
+import io.millrace.client.storage.StorageDocuments;
 import io.millrace.client.storage.StorageRequests;
 import io.millrace.client.storage.StorageStatus;
 import io.millrace.client.storage.StorageStatus.TopicStorage;
-import io.millrace.json.Json;
-import io.millrace.model.storage.PartitionStorage;
-import io.millrace.model.storage.StorageAnswer;
+import io.millrace.client.topic.TopicMetadata;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -41,15 +39,12 @@ final class StorageStatusCommand extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        if (!topic.isEmpty()) await(admin.describeTopics(List.of(topic)).allTopicNames());
-        StorageStatus status;
-        try (var nodes = NodeConnections.of(admin)) {
-            status = new StorageRequests(nodes).status();
-        }
+        if (!topic.isEmpty()) TopicMetadata.require(kafka(), topic);
+        var status = new StorageRequests(kafka()).status();
         var topics = status.topics().stream()
                 .filter(each -> topic.isEmpty() || each.name().equals(topic))
                 .toList();
-        if (json) print(toJson(status, topics));
+        if (json) print(new StorageDocuments(FieldNames.CAMEL_CASE).status(status, topics));
         else printText(status, topics);
         for (int node : status.silentNodes())
             note("node %d does not respond, so the partitions that it leads are missing".formatted(node));
@@ -125,92 +120,5 @@ final class StorageStatusCommand extends AdminCommand {
 
     private static String dollars(double amount) {
         return String.format(Locale.ROOT, "$%,.2f", amount);
-    }
-
-    private static Object toJson(StorageStatus status, List<TopicStorage> topics) {
-        return Json.object(
-                "location",
-                status.location().orElse(null),
-                "readOnly",
-                status.isReadOnly(),
-                "backupMs",
-                status.backupMs().orElse(null),
-                "remoteBytes",
-                status.remoteBytes(),
-                "storageDollarsPerMonth",
-                StorageStatus.storageCost(status.remoteBytes()),
-                "requestDollarsPerMonth",
-                status.requestCost(),
-                "nodes",
-                status.nodes().stream()
-                        .map(node -> toJson(node, status.problem(node)))
-                        .toList(),
-                "silentNodes",
-                status.silentNodes(),
-                "topics",
-                topics.stream().map(StorageStatusCommand::toJson).toList());
-    }
-
-    private static Object toJson(StorageAnswer.NodeStatus node, Optional<String> problem) {
-        var usage = node.usage();
-        return Json.object(
-                "id",
-                node.node(),
-                "problem",
-                problem.orElse(null),
-                "writes",
-                usage.writes(),
-                "reads",
-                usage.reads(),
-                "failures",
-                usage.failures(),
-                "uploadedBytes",
-                usage.uploadedBytes(),
-                "downloadedBytes",
-                usage.downloadedBytes(),
-                "cacheBytes",
-                usage.cacheBytes());
-    }
-
-    private static Object toJson(TopicStorage topic) {
-        return Json.object(
-                "name",
-                topic.name(),
-                "tiering",
-                topic.tiering().text(),
-                "localBytes",
-                topic.localBytes(),
-                "remoteBytes",
-                topic.remoteBytes(),
-                "objects",
-                topic.objects(),
-                "pendingRecords",
-                topic.pendingRecords(),
-                "uploadLagMs",
-                topic.uploadLagMs(),
-                "partitions",
-                topic.partitions().stream().map(StorageStatusCommand::toJson).toList());
-    }
-
-    private static Object toJson(PartitionStorage partition) {
-        return Json.object(
-                "partition",
-                partition.partition(),
-                "startOffset",
-                partition.offsets().first(),
-                "localStartOffset",
-                partition.localStart(),
-                "remoteEndOffset",
-                partition.remoteEnd(),
-                "endOffset",
-                partition.offsets().end(),
-                "localBytes",
-                partition.localBytes(),
-                "remoteBytes",
-                partition.remoteBytes(),
-                "objects",
-                partition.objects(),
-                "uploadLagMs",
-                partition.uploadLagMs());
     }
 }

@@ -4,10 +4,11 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.cli.command.Table;
 import io.millrace.client.ClientException;
+import io.millrace.client.FieldNames;
 import io.millrace.client.UnansweredException;
+import io.millrace.client.storage.StorageDocuments;
 import io.millrace.client.storage.StorageRequests;
 import io.millrace.json.Json;
 import io.millrace.model.storage.StorageAnswer;
@@ -57,9 +58,7 @@ final class StorageVerify extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        try (var nodes = NodeConnections.of(admin)) {
-            verify(new StorageRequests(nodes));
-        }
+        verify(new StorageRequests(kafka()));
         if (json) printJson();
         else printText();
         return count(Kind.MISSING) + count(Kind.CORRUPT) > 0 ? ExitCode.FAILED : ExitCode.OK;
@@ -139,16 +138,6 @@ final class StorageVerify extends AdminCommand {
                 "orphanedBytes",
                 orphanedBytes,
                 "findings",
-                shown.stream()
-                        .map(finding -> Json.object(
-                                "kind",
-                                finding.kind().text(),
-                                "key",
-                                finding.key(),
-                                "sizeBytes",
-                                finding.sizeBytes(),
-                                "detail",
-                                finding.detail()))
-                        .toList()));
+                new StorageDocuments(FieldNames.CAMEL_CASE).findings(shown)));
     }
 }

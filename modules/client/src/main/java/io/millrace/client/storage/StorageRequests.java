@@ -2,6 +2,7 @@ package io.millrace.client.storage;
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
 import io.millrace.metadata.storage.StorageCodec;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Asks nodes about the object store. Methods throw a [ClientException] if the cluster refuses.
@@ -36,18 +36,11 @@ public final class StorageRequests {
         this.kafka = kafka;
     }
 
-    /// The nodes that are up, in the order of their ids.
-    private List<Integer> nodeIds() throws IOException, InterruptedException {
-        var request = new MetadataRequestData().setTopics(List.of());
-        var brokers = kafka.send(Call.of(request), STATUS_TIMEOUT).brokers();
-        return brokers.stream().map(broker -> broker.nodeId()).sorted().toList();
-    }
-
     /// Asks every node that is up.
     public StorageStatus status() throws IOException, InterruptedException {
         var nodes = new ArrayList<StorageAnswer.NodeStatus>();
         var silent = new ArrayList<Integer>();
-        for (int node : nodeIds()) {
+        for (int node : NodeRequests.unfencedNodes(kafka)) {
             try {
                 ask(node, new StorageQuery.Status(), STATUS_TIMEOUT)
                         .ifPresentOrElse(
@@ -74,7 +67,7 @@ public final class StorageRequests {
     public <P extends StorageAnswer.Progress> P poll(StorageQuery.Job job, Class<P> type)
             throws IOException, InterruptedException {
         var failure = new UnansweredException("no node is up");
-        for (int node : nodeIds()) {
+        for (int node : NodeRequests.unfencedNodes(kafka)) {
             try {
                 return type.cast(require(node, job));
             } catch (UnansweredException e) {

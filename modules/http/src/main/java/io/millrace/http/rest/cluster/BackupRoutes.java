@@ -1,18 +1,18 @@
 package io.millrace.http.rest.cluster;
 
+import io.millrace.client.FieldNames;
 import io.millrace.client.storage.StorageRequests;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestJson;
 import io.millrace.http.rest.route.RequestTime;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
+import io.millrace.json.Json;
 import io.millrace.json.JsonFields;
-import io.millrace.json.JsonOutput;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
+import java.util.ArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// The routes below `/api/v1/storage` that list backups, take them, and restore topics from them.
@@ -50,35 +50,24 @@ public final class BackupRoutes {
             return new StorageQuery.Flush(id);
         });
         var flushed = new StorageRequests(request.kafka()).poll(job, StorageAnswer.Flushed.class);
-        return RestResponse.json(200, out -> {
-            startJob(job.id(), flushed, flushed.backupWallMs(), out)
-                    .field("uploaded_messages", flushed.uploadedRecords())
-                    .field("pending_messages", flushed.pendingRecords());
-            write("not_tiered", flushed.notTiered(), out);
-            write("problems", flushed.problems(), out);
-            out.endObject();
-        });
+        return RestResponse.ofTree(200, StorageRoutes.DOCUMENTS.flushed(flushed, startJob(job.id(), flushed)));
     }
 
     /// `POST storage/restore`: starts the restore of a topic, or asks how far it is.
     public static RestResponse restore(RestRequest request) throws Problem, IOException, InterruptedException {
         var job = RequestJson.parse(request.body().array(), RESTORE_EXAMPLE, BackupRoutes::readRestore);
         var restored = new StorageRequests(request.kafka()).poll(job, StorageAnswer.RestoredTopic.class);
-        return RestResponse.json(200, out -> {
-            startJob(job.id(), restored, restored.backupWallMs(), out)
-                    .field("copied_bytes", restored.copiedBytes())
-                    .field("total_bytes", restored.totalBytes())
-                    .startArray("partitions");
-            int index = 0;
-            for (var offsets : restored.partitions())
-                out.startObject()
-                        .field("partition", index++)
-                        .field("start_offset", offsets.first())
-                        .field("end_offset", offsets.end())
-                        .endObject();
-            write("warnings", restored.warnings(), out.endArray());
-            out.endObject();
-        });
+        var partitions = new ArrayList<Object>();
+        for (var offsets : restored.partitions())
+            partitions.add(Json.object(
+                    "partition", partitions.size(), "start_offset", offsets.first(), "end_offset", offsets.end()));
+        var document = startJob(job.id(), restored)
+                .put("backup_ms", restored.backupWallMs() == 0 ? null : restored.backupWallMs())
+                .put("copied_bytes", restored.copiedBytes())
+                .put("total_bytes", restored.totalBytes())
+                .put("partitions", partitions)
+                .put("warnings", restored.warnings());
+        return RestResponse.ofTree(200, document.values());
     }
 
     private static StorageQuery.RestoreTopic readRestore(JsonFields<Problem> json) throws Problem {
@@ -105,16 +94,7 @@ public final class BackupRoutes {
         return ThreadLocalRandom.current().nextLong(MAX_JOB);
     }
 
-    private static JsonOutput startJob(long id, StorageAnswer.Progress progress, long backupWallMs, JsonOutput out) {
-        return out.startObject()
-                .field("job", id)
-                .field("done", progress.isDone())
-                .optionalField("backup_ms", Optional.of(backupWallMs).filter(ms -> ms != 0));
-    }
-
-    private static void write(String name, List<String> texts, JsonOutput out) {
-        out.startArray(name);
-        texts.forEach(out::value);
-        out.endArray();
+    private static FieldNames.Fields startJob(long id, StorageAnswer.Progress progress) {
+        return FieldNames.SNAKE_CASE.object().put("job", id).put("done", progress.isDone());
     }
 }
