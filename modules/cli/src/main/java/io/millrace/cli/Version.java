@@ -2,14 +2,14 @@ package io.millrace.cli;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.ClusterFeatures;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
+import io.millrace.client.cluster.ClusterFeatures;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
 import io.millrace.wire.BuildInfo;
 import java.util.List;
@@ -39,8 +39,7 @@ final class Version extends CliCommand {
 
     /// @param nodes      how many nodes serve clients
     /// @param registered all nodes, also the fenced nodes
-    private record ClusterInfo(
-            String clusterId, int nodes, Map<String, Short> features, List<RegisteredNode> registered) {}
+    private record ClusterInfo(String clusterId, int nodes, Map<String, Short> features, List<NodeStatus> registered) {}
 
     @Override
     public int run() throws Exception {
@@ -71,14 +70,14 @@ final class Version extends CliCommand {
         return new ClusterInfo(
                 AdminCommand.await(cluster.clusterId()),
                 AdminCommand.await(cluster.nodes()).size(),
-                ClusterFeatures.describe(admin).levels(),
+                ClusterFeatures.describe(ClusterAdmin.kafka(admin)).levels(),
                 registeredNodes(admin));
     }
 
     /// Empty if the nodes cannot be asked; what is known about the cluster is printed anyway.
-    private List<RegisteredNode> registeredNodes(Admin admin) throws InterruptedException {
+    private List<NodeStatus> registeredNodes(Admin admin) throws InterruptedException {
         try {
-            return NodeQueries.describeAll(admin);
+            return NodeStatus.all(ClusterAdmin.kafka(admin));
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
@@ -98,11 +97,11 @@ final class Version extends CliCommand {
                 "versions", info.registered().stream().map(Version::toJson).toList());
     }
 
-    private static Map<String, @Nullable Object> toJson(RegisteredNode node) {
+    private static Map<String, @Nullable Object> toJson(NodeStatus node) {
         return Json.object("node", node.id(), "version", node.version(), "commit", node.commit());
     }
 
-    private static String format(RegisteredNode node) {
+    private static String format(NodeStatus node) {
         var build = node.build();
         return String.format(Locale.ROOT, "node %-4d %s", node.id(), build == null ? "unknown" : build.format());
     }

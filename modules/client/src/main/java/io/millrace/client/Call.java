@@ -10,6 +10,8 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -145,6 +147,10 @@ public record Call<R extends ApiMessage>(ApiMessage request, int version, Class<
 
     public static Call<AlterUserScramCredentialsResponseData> of(AlterUserScramCredentialsRequestData request) {
         return new Call<>(request, 0, AlterUserScramCredentialsResponseData.class);
+    }
+
+    public static Call<ApiVersionsResponseData> of(ApiVersionsRequestData request) {
+        return new Call<>(request, 4, ApiVersionsResponseData.class);
     }
 
     public static Call<ConsumerGroupDescribeResponseData> of(ConsumerGroupDescribeRequestData request) {

@@ -20,7 +20,7 @@ public sealed interface Failure {
                         && code != Errors.UNKNOWN_TOPIC_ID
                         && code != Errors.THROTTLING_QUOTA_EXCEEDED;
             case TooManyWaiting _, TooManyKeys _, TooManyMembers _, NoMemory _, Stopping _ -> true;
-            case NoSuchQueue _, Conflict _, OutOfRange _ -> false;
+            case NoSuchQueue _, NoSuchNode _, Conflict _, OutOfRange _ -> false;
             case NoSuchUser _, NoSuchSetting _, NotAShareGroup _, LockLost _, NotUpgraded _, TooManyGaps _ -> false;
             case NoSuchPartition _,
                     OffsetAfterEnd _,
@@ -98,6 +98,14 @@ public sealed interface Failure {
     ///
     /// @param advice what the user can do
     record Conflict(String detail, String advice) implements Failure {}
+
+    /// No node has the id.
+    record NoSuchNode(String id, List<Integer> known) implements Failure {
+        @Override
+        public String detail() {
+            return "there is no node " + id;
+        }
+    }
 
     /// No user with a password has the name.
     record NoSuchUser(String user) implements Failure {

@@ -22,6 +22,9 @@ public final class NodeRequests {
     /// How long to wait for a node that may be down. The others have answered by then.
     public static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    /// After this time, the command line asks the next node.
+    private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(10);
+
     private NodeRequests() {}
 
     @FunctionalInterface
@@ -31,7 +34,7 @@ public final class NodeRequests {
 
     /// The ids of the nodes that clients can ask.
     public static List<Integer> unfencedNodes(RequestSender kafka) throws IOException, InterruptedException {
-        return kafka.send(Call.of(new MetadataRequestData().setTopics(List.of()))).brokers().stream()
+        return kafka.send(Call.of(new MetadataRequestData().setTopics(List.of())), METADATA_TIMEOUT).brokers().stream()
                 .map(MetadataResponseBroker::nodeId)
                 .sorted()
                 .toList();
@@ -48,6 +51,7 @@ public final class NodeRequests {
                 try {
                     responses.put(each.getKey(), each.getValue().get());
                 } catch (ExecutionException e) {
+                    if (e.getCause() instanceof RuntimeException unchecked) throw unchecked;
                     if (!(e.getCause() instanceof IOException)) throw new IllegalStateException(e.getCause());
                     LOG.debug("node {} does not respond", each.getKey(), e.getCause());
                 }

@@ -139,6 +139,36 @@ class AdministrationScenario {
         DELETE acls?principal=User:@&permission=allow&operation=all&resource_type=topic&resource_name=@.&pattern_type=prefixed
         alter cluster kafka-cluster
 
+        topic, records
+        topic delete-records @ --before latest --yes
+        -
+        delete topic @
+
+        topic
+        config set retention.ms=5000000 --topic @
+        -
+        alter_configs topic @
+
+        consumed topic
+        config unset retention.consumers --topic @
+        -
+        alter_configs topic @
+
+        drained node
+        node drain 1 --undo
+        PATCH nodes/1 {"drained": false}
+        alter_configs cluster kafka-cluster
+
+        open node
+        node cordon 1
+        -
+        alter_configs cluster kafka-cluster
+
+        cordoned node
+        node uncordon 1
+        -
+        alter_configs cluster kafka-cluster
+
         nothing
         quota set producer_byte_rate=1MB --user @
         -
@@ -204,6 +234,12 @@ class AdministrationScenario {
         janitor.expect(403, "DELETE", "topics/old?dry_run=true", "");
         broker.run("acl allow janitor delete cluster");
         janitor.expect(200, "DELETE", "topics/old?dry_run=true", "");
+    }
+
+    @Test
+    void theLastNodeIsNotDrained() {
+        broker.api.expect(409, "PATCH", "nodes/1", "{\"drained\": true}");
+        assertEquals("up", broker.api.get("nodes").at("/nodes/0/state").asText());
     }
 
     private void check(Row row) {
@@ -280,6 +316,9 @@ class AdministrationScenario {
         for (var part : row.existing()) {
             switch (part) {
                 case "nothing" -> {}
+                case "drained node" -> broker.run("config set leadership.allowed=false --broker 1");
+                case "open node" -> broker.run("node uncordon 1");
+                case "cordoned node" -> broker.run("node cordon 1");
                 case "topic" -> given("POST topics {'name': '@'}");
                 case "consumed topic" -> given("POST topics {'name': '@', 'config': {'retention.consumers': 'other'}}");
                 case "view" ->
@@ -341,6 +380,10 @@ class AdministrationScenario {
         for (var list : List.of("users", "acls", "quotas"))
             for (var each : broker.api.get(list).path(list))
                 if (each.toString().contains(named("@"))) state.add(each.toString());
+        if (row.command().startsWith("node ")) {
+            var node = broker.api.get("nodes").at("/nodes/0");
+            state.add(node.path("state") + " " + node.path("cordoned"));
+        }
         if (row.command().startsWith("user password"))
             state.add("login "
                     + send(broker.api.as(named("@"), NEW_PASSWORD), "GET topics")

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.cli.CliRun;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -323,7 +324,15 @@ class ConsoleScenario {
         try (var broker = BrokerProcess.start(Map.of())) {
             var api = HttpApi.of(broker);
             int node = api.get("nodes").at("/nodes/0/id").asInt();
-            api.expect(200, "PATCH", "nodes/" + node, "{\"drained\": true}");
+            CliRun.at(
+                            broker.bootstrap(),
+                            new byte[0],
+                            "config",
+                            "set",
+                            "leadership.allowed=false",
+                            "--broker",
+                            "" + node)
+                    .exits(0);
             open(broker, "");
             browser.awaitText(".tiles", "1 of 1 node");
             browser.awaitText("#banner", "is drained");

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.cli.CliRun;
 import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.produce.TransactionalProducer;
 import io.millrace.model.record.AddressedRecords;
@@ -182,8 +181,8 @@ final class RedriveSteps {
         var id = "dlq." + group + ".redrive";
         produce(topic, "a");
         reject(group, topic, 1, 1);
-        try (var admin = new ClusterAdmin(Map.of("bootstrap.servers", broker.bootstrap()));
-                var nodes = NodeConnections.of(admin)) {
+        try (var admin = new ClusterAdmin(Map.of("bootstrap.servers", broker.bootstrap()))) {
+            var nodes = ClusterAdmin.kafka(admin);
             var killed = TransactionalProducer.start(nodes, id);
             var target = new TransactionalProducer.Target(topic, 0);
             var record = LogRecord.of(System.currentTimeMillis(), null, UTF_8.encode("aborted"));

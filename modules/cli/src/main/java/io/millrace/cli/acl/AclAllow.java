@@ -43,6 +43,6 @@ final class AclAllow extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        return AclCreation.run(this, admin, dryRun, new Acls.Create(acls, false), arguments.removalCommand());
+        return AclCreation.run(this, dryRun, new Acls.Create(acls, false), arguments.removalCommand());
     }
 }

@@ -3,9 +3,9 @@ package io.millrace.cli.acl;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.ClusterFeatures;
 import io.millrace.cli.query.NodeAccessSettings;
 import io.millrace.client.Call;
+import io.millrace.client.cluster.ClusterFeatures;
 import io.millrace.client.security.Acls;
 import io.millrace.config.AccessSettings;
 import io.millrace.json.Json;
@@ -81,13 +81,13 @@ final class AclCheck extends AdminCommand {
     public int execute(Admin admin) throws Exception {
         var checked = resources;
         if (checked == null) throw new IllegalStateException("the options were not validated");
-        var levels = ClusterFeatures.describe(admin).clusterLevels();
+        var levels = ClusterFeatures.describe(kafka()).clusterLevels();
         if (levels.isPresent() && levels.get().current() < ClusterFeatures.ACCESS_CONTROL_LEVEL) {
             report(true, "there is no access control before: millrace cluster upgrade", null);
             return ExitCode.OK;
         }
         AccessRules rules = null;
-        for (var node : NodeAccessSettings.read(admin).entrySet()) {
+        for (var node : NodeAccessSettings.read(kafka()).entrySet()) {
             rules = AccessSettings.rules(node.getValue());
             if (rules != null) continue;
             report(true, "node %d has no access control (authorizer.class.name)".formatted(node.getKey()), null);
@@ -101,7 +101,7 @@ final class AclCheck extends AdminCommand {
         report(decision.isAllowed(), reason(decision), decision instanceof ByAcl(var acl) ? acl : null);
         var asked = new Acl(checked, client.principal(), client.host(), operation, Acl.Permission.ALLOW);
         if (!decision.isAllowed())
-            AclCreation.unknownNames(admin, List.of(asked), "").forEach(this::note);
+            AclCreation.unknownNames(kafka(), List.of(asked), "").forEach(this::note);
         return decision.isAllowed() ? ExitCode.OK : ExitCode.FAILED;
     }
 

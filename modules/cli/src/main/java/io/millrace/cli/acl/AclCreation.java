@@ -5,6 +5,8 @@ import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.NodeAccessSettings;
 import io.millrace.cli.query.UnknownNames;
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.security.Acls;
 import io.millrace.config.AccessSettings;
@@ -17,8 +19,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.errors.AuthorizationException;
 
 /// Adds the ACLs of `acl allow` and `acl deny`.
 final class AclCreation {
@@ -28,16 +28,16 @@ final class AclCreation {
     private AclCreation() {}
 
     /// @param undo the command that removes the ACLs
-    static int run(AdminCommand command, Admin admin, DryRun dryRun, Acls.Create creation, String undo)
-            throws Exception {
+    static int run(AdminCommand command, DryRun dryRun, Acls.Create creation, String undo) throws Exception {
         if (!dryRun.run(command, Plan.of(creation))) return ExitCode.OK;
         var acls = creation.acls();
-        var warnings = new ArrayList<>(unknownNames(admin, acls, undo));
+        var warnings = new ArrayList<>(unknownNames(command.kafka(), acls, undo));
         try {
-            var warning = warning(NodeAccessSettings.read(admin));
+            var warning = warning(NodeAccessSettings.read(command.kafka()));
             if (!warning.isEmpty()) warnings.add(warning);
-        } catch (AuthorizationException _) {
+        } catch (ClientException e) {
             // who may add ACLs need not have the right to read settings; the ACLs are added
+            if (!e.isMissingRight()) throw e;
         }
         if (command.json)
             command.print(
@@ -50,17 +50,17 @@ final class AclCreation {
     /// Warnings about users, topics and groups that do not exist.
     ///
     /// @param undo the command that removes the ACLs; empty if none were added
-    static Set<String> unknownNames(Admin admin, List<Acl> acls, String undo) throws Exception {
+    static Set<String> unknownNames(RequestSender kafka, List<Acl> acls, String undo) throws Exception {
         var warnings = new LinkedHashSet<String>();
         for (var user : acls.stream().map(Acl::principal).distinct().toList())
             if (user.startsWith(USER))
-                UnknownNames.user(admin, user.substring(USER.length()), undo).ifPresent(warnings::add);
+                UnknownNames.user(kafka, user.substring(USER.length()), undo).ifPresent(warnings::add);
         for (var resources : acls.stream().map(Acl::resources).distinct().toList()) {
             if (resources.isPrefix()) continue;
             if (resources.type() == ResourceType.TOPIC)
-                UnknownNames.topic(admin, resources.name(), undo).ifPresent(warnings::add);
+                UnknownNames.topic(kafka, resources.name(), undo).ifPresent(warnings::add);
             if (resources.type() == ResourceType.GROUP)
-                UnknownNames.group(admin, resources.name(), undo).ifPresent(warnings::add);
+                UnknownNames.group(kafka, resources.name(), undo).ifPresent(warnings::add);
         }
         return warnings;
     }

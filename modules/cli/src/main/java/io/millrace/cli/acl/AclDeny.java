@@ -38,10 +38,6 @@ final class AclDeny extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         return AclCreation.run(
-                this,
-                admin,
-                dryRun,
-                new Acls.Create(acls, lastAdministrator.isConfirmed()),
-                arguments.removalCommand());
+                this, dryRun, new Acls.Create(acls, lastAdministrator.isConfirmed()), arguments.removalCommand());
     }
 }

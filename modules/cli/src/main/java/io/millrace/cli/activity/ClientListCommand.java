@@ -4,7 +4,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.cli.command.Table;
 import io.millrace.client.FieldNames;
 import io.millrace.client.activity.ClientList;
@@ -45,10 +44,7 @@ final class ClientListCommand extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        ClientList list;
-        try (var nodes = NodeConnections.of(admin)) {
-            list = ClientList.of(new NodeSurvey(nodes), ClientQuery.of(user, topic));
-        }
+        var list = ClientList.of(new NodeSurvey(kafka()), ClientQuery.of(user, topic));
         if (!all) list = list.connected();
         if (json) print(list.document(FieldNames.CAMEL_CASE));
         else if (list.clients().isEmpty()) note("no such client is connected");

@@ -3,7 +3,6 @@ package io.millrace.cli.activity;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
@@ -44,10 +43,7 @@ public final class Why extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         prepareCodecs();
-        List<Diagnosis> diagnoses;
-        try (var nodes = NodeConnections.of(admin)) {
-            diagnoses = examine(nodes);
-        }
+        var diagnoses = examine(kafka());
         if (json)
             print(Json.object(
                     "diagnoses", diagnoses.stream().map(Diagnosis::document).toList()));

@@ -4,12 +4,11 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.BalanceQuery;
-import io.millrace.cli.query.ConfigTarget;
+import io.millrace.client.config.ChangeSettings;
 import io.millrace.json.Json;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
@@ -34,7 +33,6 @@ import picocli.CommandLine.Option;
 final class ClusterBalance extends AdminCommand {
 
     private static final String SETTING = "cluster.balance";
-    private static final ConfigResource ALL_NODES = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     @ArgGroup
     private Action action = new Action();
@@ -55,8 +53,9 @@ final class ClusterBalance extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         if (action.on || action.off)
-            ConfigTarget.alter(admin, ALL_NODES, Map.of(SETTING, Boolean.toString(action.on)), List.of());
-        var plan = BalanceQuery.plan(admin, new PlanRequest.Balance());
+            new ChangeSettings(ConfigResource.Type.BROKER, "", Map.of(SETTING, Boolean.toString(action.on)))
+                    .run(kafka());
+        var plan = BalanceQuery.plan(kafka(), new PlanRequest.Balance());
         if (action.now && !plan.moves().isEmpty()) start(admin, plan);
         int moving = await(admin.listPartitionReassignments().reassignments()).size();
         // the node that responded may not know the new setting yet

@@ -2,16 +2,17 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.ClusterFeatures;
-import io.millrace.cli.query.ClusterFeatures.ClusterLevels;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.QuorumState;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.ClusterFeatures;
+import io.millrace.client.cluster.ClusterFeatures.ClusterLevels;
+import io.millrace.client.cluster.ClusterProblem;
+import io.millrace.client.cluster.ClusterState;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.PartitionHealth;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.QuorumInfo;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -33,15 +34,16 @@ final class ClusterDescribe extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         var id = await(admin.describeCluster().clusterId());
-        var quorum = QuorumState.describe(admin, QuorumState.SHORT_TIMEOUT);
-        var controller =
-                quorum.map(QuorumInfo::leaderId).filter(leader -> leader >= 0).orElse(null);
-        var voters = quorum.map(QuorumState::voterIds).orElse(List.of());
-        var features = ClusterFeatures.describe(admin);
-        var topics = TopicQueries.describeAll(admin);
-        var partitions = TopicQueries.partitions(topics);
-        var health = PartitionHealth.of(partitions);
-        var registered = NodeQueries.describeAll(admin);
+        var registered = NodeStatus.all(kafka());
+        var quorum = ClusterState.awaitQuorum(kafka(), ClusterQuorum.SHORT_TIMEOUT)
+                .map(ClusterState.Quorum::of)
+                .orElse(ClusterState.Quorum.WITHOUT_LEADER);
+        var controller = quorum.leader().orElse(null);
+        var voters = quorum.voters();
+        var features = ClusterFeatures.describe(kafka());
+        var topics = TopicMetadata.all(kafka());
+        var partitions = ClusterState.partitionsOf(topics);
+        var health = PartitionHealth.ofMetadata(partitions);
         var nodes = new NodeTable(registered, partitions);
         if (json) {
             print(Json.object(
@@ -60,9 +62,9 @@ final class ClusterDescribe extends AdminCommand {
             out().println("");
             print(nodes.toTable());
             out().flush();
-            for (var problem : ClusterProblems.find(registered, topics))
+            for (var problem : ClusterProblem.causesFirst(registered, topics))
                 noteWithCommand(problem.detail() + "\n  " + problem.next());
-            if (controller == null) noteWithCommand("there is no controller: " + QuorumState.HINT);
+            if (controller == null) noteWithCommand("there is no controller: " + ClusterQuorum.HINT);
             if (features.clusterLevels().filter(ClusterLevels::canRise).isPresent())
                 noteWithCommand("the upgrade to this release is not finished; see: millrace cluster upgrade --dry-run");
         }

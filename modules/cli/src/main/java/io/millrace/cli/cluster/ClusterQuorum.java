@@ -5,15 +5,15 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.QuorumState;
+import io.millrace.client.cluster.ClusterState;
 import io.millrace.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.clients.admin.QuorumInfo.ReplicaState;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -30,6 +30,13 @@ import picocli.CommandLine.Command;
         })
 final class ClusterQuorum extends AdminCommand {
 
+    /// For commands that show the quorum only as one detail among others.
+    static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
+
+    /// What to do about a quorum without a leader.
+    static final String HINT = "start the voters that are down; if most are lost for good, on the machine of a"
+            + " node that runs: millrace cluster recover --dry-run";
+
     /// @param index         the end of its log; null if unknown
     /// @param lastContactMs time since its last contact with the leader; null if there was none
     private record Row(
@@ -41,11 +48,11 @@ final class ClusterQuorum extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var quorum = QuorumState.describe(admin, connectionOptions.timeout())
+        var quorum = ClusterState.awaitQuorum(kafka(), connectionOptions.timeout())
                 .orElseThrow(() -> new CommandException(
                         ExitCode.FAILED,
                         "the metadata quorum has no leader: more than half of its voters must be up",
-                        QuorumState.HINT));
+                        HINT));
         var rows = rows(quorum);
         if (json) {
             print(Json.object(
@@ -78,15 +85,15 @@ final class ClusterQuorum extends AdminCommand {
         return ExitCode.OK;
     }
 
-    private static List<Row> rows(QuorumInfo quorum) {
+    private static List<Row> rows(PartitionData quorum) {
         // The leader reports the current time of its own clock as its own last contact.
-        long nowMs = quorum.voters().stream()
+        long nowMs = quorum.currentVoters().stream()
                 .filter(voter -> voter.replicaId() == quorum.leaderId())
-                .mapToLong(voter -> voter.lastFetchTimestamp().orElse(0))
+                .mapToLong(ReplicaState::lastFetchTimestamp)
                 .findFirst()
                 .orElse(0);
         var rows = new ArrayList<Row>();
-        for (var voter : quorum.voters()) {
+        for (var voter : quorum.currentVoters()) {
             rows.add(row(quorum, voter, voter.replicaId() == quorum.leaderId() ? "leader" : "voter", nowMs));
         }
         for (var observer : quorum.observers()) rows.add(row(quorum, observer, "follower", nowMs));
@@ -94,7 +101,7 @@ final class ClusterQuorum extends AdminCommand {
         return rows;
     }
 
-    private static Row row(QuorumInfo quorum, ReplicaState replica, String role, long nowMs) {
+    private static Row row(PartitionData quorum, ReplicaState replica, String role, long nowMs) {
         boolean isKnown = replica.logEndOffset() >= 0;
         var heard = replica.lastFetchTimestamp();
         return new Row(
@@ -102,6 +109,6 @@ final class ClusterQuorum extends AdminCommand {
                 role,
                 isKnown ? replica.logEndOffset() : null,
                 isKnown ? Math.max(0, quorum.highWatermark() - replica.logEndOffset()) : null,
-                heard.isPresent() ? Math.max(0, nowMs - heard.getAsLong()) : null);
+                heard >= 0 ? Math.max(0, nowMs - heard) : null);
     }
 }

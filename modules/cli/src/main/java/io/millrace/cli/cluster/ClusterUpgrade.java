@@ -3,19 +3,19 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.ClusterFeatures;
-import io.millrace.cli.query.ClusterFeatures.ClusterLevels;
 import io.millrace.cli.query.NodeAccessSettings;
+import io.millrace.client.ClientException;
+import io.millrace.client.cluster.ClusterFeatures;
+import io.millrace.client.cluster.ClusterFeatures.ClusterLevels;
+import io.millrace.client.cluster.RaiseLevel;
+import io.millrace.client.plan.Plan;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.FeatureUpdate;
-import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
-import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -66,7 +66,7 @@ final class ClusterUpgrade extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var levels = ClusterFeatures.describe(admin).clusterLevels();
+        var levels = ClusterFeatures.describe(kafka()).clusterLevels();
         if (isOlderRelease(levels))
             throw new CommandException(
                     ExitCode.FAILED, "the node that responded runs an older release", RESTART_ADVICE);
@@ -75,12 +75,12 @@ final class ClusterUpgrade extends AdminCommand {
         var changes = new ArrayList<String>();
         for (int level = from + 1; level <= to; level++) changes.add(change(level));
         if (from < ClusterFeatures.ACCESS_CONTROL_LEVEL && to >= ClusterFeatures.ACCESS_CONTROL_LEVEL) {
-            var accessControl = AccessControlStart.describe(NodeAccessSettings.read(admin));
+            var accessControl = AccessControlStart.describe(NodeAccessSettings.read(kafka()));
             if (!accessControl.isEmpty()) changes.add(accessControl);
         }
         if (from < UNCLEAN_ELECTIONS_LEVEL && to >= UNCLEAN_ELECTIONS_LEVEL)
-            changes.addAll(UncleanElectionStart.describe(admin));
-        if (levels.get().canRise()) raise(admin, to);
+            changes.addAll(UncleanElectionStart.describe(kafka()));
+        if (levels.get().canRise()) raise(Plan.of(new RaiseLevel(to)));
         if (json) print(Json.object("from", from, "to", to, "changes", changes, "dryRun", dryRun));
         else printText(from, to, changes);
         return ExitCode.OK;
@@ -91,13 +91,12 @@ final class ClusterUpgrade extends AdminCommand {
         return levels.isEmpty() || levels.get().supported() < HIGHEST_LEVEL;
     }
 
-    private void raise(Admin admin, int level) throws Exception {
-        var update = new FeatureUpdate((short) level, UpgradeType.UPGRADE);
-        var options = new UpdateFeaturesOptions().validateOnly(dryRun);
+    private void raise(Plan plan) throws Exception {
         try {
-            await(admin.updateFeatures(Map.of(ClusterFeatures.CLUSTER_LEVEL, update), options)
-                    .all());
-        } catch (UnsupportedVersionException e) {
+            if (dryRun) plan.check(kafka());
+            else plan.run(kafka());
+        } catch (ClientException | UnsupportedVersionException e) {
+            if (e instanceof ClientException refused && !refused.is(Errors.UNSUPPORTED_VERSION)) throw e;
             throw new CommandException(ExitCode.FAILED, "a node runs an older release", RESTART_ADVICE, e);
         }
     }

@@ -1,6 +1,7 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
 import io.millrace.cli.command.CountFormat;
@@ -81,7 +82,7 @@ final class ClusterWait extends CliCommand {
     /// Opens a new client each time: the node that it was connected to may be the one that is restarted.
     private Look look() throws CommandException {
         try (var admin = connectionOptions.adminForPolling(context())) {
-            return new Reached(RestartReadiness.check(admin));
+            return new Reached(RestartReadiness.check(ClusterAdmin.kafka(admin)));
         } catch (Exception e) {
             var failure = explain(e);
             if (failure.exitCode() == ExitCode.UNREACHABLE) return new Unreachable(failure);

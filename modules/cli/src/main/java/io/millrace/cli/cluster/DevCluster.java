@@ -1,12 +1,14 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InterruptHandler;
+import io.millrace.client.UnansweredException;
 import io.millrace.config.ObjectStoreSettings;
 import io.millrace.config.ObjectStoreUrl;
 import io.millrace.json.Json;
@@ -196,9 +198,9 @@ public final class DevCluster extends CliCommand {
 
     private static boolean hasAllVoters(Admin admin, int nodes) throws Exception {
         try {
-            var readiness = RestartReadiness.check(admin);
+            var readiness = RestartReadiness.check(ClusterAdmin.kafka(admin));
             return readiness.nodes() >= nodes && readiness.hasAllVoters();
-        } catch (RetriableException _) {
+        } catch (RetriableException | UnansweredException _) {
             return false;
         }
     }

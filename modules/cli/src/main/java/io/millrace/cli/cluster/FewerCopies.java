@@ -1,14 +1,15 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CountFormat;
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.ClusterState;
+import io.millrace.client.cluster.NodeStatus;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
 /// The partitions that lose a copy when a stopped node is removed, because no other node can take it.
 ///
@@ -16,15 +17,14 @@ import org.apache.kafka.clients.admin.TopicDescription;
 record FewerCopies(SortedMap<Integer, Integer> partitions) {
 
     /// Partitions whose only copy is on the node are left out: the cluster refuses to remove it then.
-    static FewerCopies afterRemoval(
-            int removed, Collection<RegisteredNode> nodes, Collection<TopicDescription> topics) {
+    static FewerCopies afterRemoval(int removed, Collection<NodeStatus> nodes, List<MetadataResponseTopic> topics) {
         var takers = nodes.stream()
                 .filter(node -> node.id() != removed && node.takesReplicas())
-                .map(RegisteredNode::id)
+                .map(NodeStatus::id)
                 .toList();
         var partitions = new TreeMap<Integer, Integer>(Comparator.reverseOrder());
-        for (var partition : TopicQueries.partitions(topics)) {
-            var replicas = TopicQueries.nodeIds(partition.replicas());
+        for (var partition : ClusterState.partitionsOf(topics)) {
+            var replicas = partition.replicaNodes();
             if (replicas.size() > 1 && replicas.contains(removed) && replicas.containsAll(takers))
                 partitions.merge(replicas.size(), 1, Integer::sum);
         }

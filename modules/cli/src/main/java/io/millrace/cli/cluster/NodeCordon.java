@@ -2,11 +2,9 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.NodeSettingChange;
 import io.millrace.cli.query.TopicQueries;
-import io.millrace.config.ServerSettings;
+import io.millrace.client.cluster.NodeChanges;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -33,10 +31,10 @@ final class NodeCordon extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var nodes = NodeQueries.describeAll(admin);
-        var node = NodeQueries.find(nodes, id);
+        var nodes = NodeStatus.all(kafka());
+        var node = NodeStatus.find(nodes, id);
         if (isDryRun) return printDryRun(nodes);
-        NodeSettingChange.set(admin, node, ServerSettings.CORDONED_LOG_DIRS, "*");
+        NodeChanges.cordon(node).run(kafka());
         if (json) print(Json.object("node", id, "cordoned", true));
         else
             out().println("node %d gets no new replicas; to undo this: %s"
@@ -44,10 +42,10 @@ final class NodeCordon extends AdminCommand {
         return ExitCode.OK;
     }
 
-    private int printDryRun(List<RegisteredNode> nodes) {
+    private int printDryRun(List<NodeStatus> nodes) {
         var others = nodes.stream()
                 .filter(node -> node.id() != id && node.takesReplicas())
-                .map(RegisteredNode::id)
+                .map(NodeStatus::id)
                 .toList();
         if (json) print(Json.object("node", id, "otherNodes", others));
         else if (others.isEmpty()) out().println("no node would get new replicas");

@@ -3,28 +3,27 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.ConfigTarget;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.NodeSettingChange;
-import io.millrace.cli.query.PreferredLeaders;
-import io.millrace.cli.query.TopicQueries;
-import io.millrace.client.cluster.NodeState;
-import io.millrace.config.ServerSettings;
+import io.millrace.client.Retries;
+import io.millrace.client.cluster.ClusterState;
+import io.millrace.client.cluster.ElectPreferredLeaders;
+import io.millrace.client.cluster.NodeChanges;
+import io.millrace.client.cluster.NodeStatus;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -54,8 +53,8 @@ final class NodeDrain extends AdminCommand {
     @Option(names = "--replicas", description = "Also move all its replicas to other nodes, and give it no new ones.")
     private boolean replicas;
 
-    @Option(names = "--dry-run", description = "Show what would move, and what prevents it. Changes nothing.")
-    private boolean isDryRun;
+    @Mixin
+    private final DryRun dryRun = new DryRun();
 
     /// A partition that the node still leads.
     ///
@@ -64,36 +63,20 @@ final class NodeDrain extends AdminCommand {
     record LedPartition(TopicPartition partition, boolean isOnlyReplica, boolean isOnlyInSync) {}
 
     @Override
-    public void validate() throws CommandException {
-        if (isDryRun && undo) throw CommandException.usage("--undo has no --dry-run");
-    }
-
-    @Override
     public int execute(Admin admin) throws Exception {
-        var nodes = NodeQueries.describeAll(admin);
-        var node = NodeQueries.find(nodes, id);
-        if (node.state() == NodeState.FENCED) {
-            throw new CommandException(
-                    ExitCode.FAILED, "node " + id + " is not up, so it leads nothing", "see: millrace node list");
-        }
-        if (undo) return undoDrain(admin, node);
-        if (nodes.stream().noneMatch(other -> other.id() != id && other.state() == NodeState.UP)) {
-            throw new CommandException(
-                    ExitCode.FAILED, "no other node is up to take over from node " + id, "see: millrace node list");
-        }
+        var nodes = NodeStatus.all(kafka());
+        var node = NodeStatus.find(nodes, id);
+        if (undo) return undoDrain(node);
+        var drain = NodeChanges.drain(node, nodes);
         if (replicas) {
-            var emptying = new NodeEmptying(this, admin, node, EmptyNode.ANY_NODE);
-            if (isDryRun) return emptying.printDryRun(emptying.plan());
+            var emptying = new NodeEmptying(this, node, EmptyNode.ANY_NODE);
+            if (dryRun.isSet()) return emptying.printDryRun(emptying.plan());
             emptying.requirePossible(emptying.plan());
             emptying.run();
         }
-        if (isDryRun) return printDryRun(ledPartitions(admin));
-        ConfigTarget.alter(
-                admin,
-                NodeQueries.configResource(id),
-                Map.of(ServerSettings.LEADERSHIP_ALLOWED.name(), "false"),
-                List.of());
-        var remaining = awaitDrained(admin);
+        if (dryRun.isSet()) return printDryRun(ledPartitions());
+        drain.run(kafka());
+        var remaining = awaitDrained();
         if (json) print(Json.object("node", id, "drained", true, "leads", remaining.size()));
         if (!remaining.isEmpty()) throw notDrainedError(remaining);
         if (!json)
@@ -127,11 +110,11 @@ final class NodeDrain extends AdminCommand {
 
     /// Waits until the node only leads partitions without another replica, or until the timeout. Returns the
     /// partitions that it still leads.
-    private List<LedPartition> awaitDrained(Admin admin) throws Exception {
+    private List<LedPartition> awaitDrained() throws Exception {
         long deadlineNs = System.nanoTime() + connectionOptions.timeout().toNanos();
         int reportedCount = -1;
         while (true) {
-            var led = ledPartitions(admin);
+            var led = ledPartitions();
             if (led.stream().allMatch(LedPartition::isOnlyReplica) || System.nanoTime() - deadlineNs > 0) return led;
             if (led.size() != reportedCount)
                 note("node " + id + " still leads " + CountFormat.format(led.size(), "partition"));
@@ -141,18 +124,16 @@ final class NodeDrain extends AdminCommand {
     }
 
     /// The partitions that the node leads. Internal topics come last, because messages only name the first few.
-    private List<LedPartition> ledPartitions(Admin admin) throws Exception {
+    private List<LedPartition> ledPartitions() throws Exception {
         var led = new ArrayList<LedPartition>();
-        var topics = new ArrayList<>(TopicQueries.describeAll(admin));
-        topics.sort(Comparator.comparing(TopicDescription::isInternal));
-        for (var topic : topics) {
-            for (var partition : topic.partitions()) {
-                if (!NodeQueries.isLeader(id, partition)) continue;
-                var name = new TopicPartition(topic.name(), partition.partition());
+        var kafka = kafka();
+        var topics = new ArrayList<>(Retries.within(kafka.timeout(), () -> TopicMetadata.all(kafka)));
+        topics.sort(Comparator.comparing(MetadataResponseTopic::isInternal));
+        TopicMetadata.partitions(topics).forEach((name, state) -> {
+            if (state.leaderId() == id)
                 led.add(new LedPartition(
-                        name, partition.replicas().size() == 1, partition.isr().size() == 1));
-            }
-        }
+                        name, state.replicaNodes().size() == 1, state.isrNodes().size() == 1));
+        });
         return led;
     }
 
@@ -183,16 +164,12 @@ final class NodeDrain extends AdminCommand {
         return partitions.size() > MAX_NAMED_PARTITIONS ? names + ", ..." : names;
     }
 
-    private int undoDrain(Admin admin, RegisteredNode node) throws Exception {
-        ConfigTarget.alter(
-                admin, NodeQueries.configResource(id), Map.of(), List.of(ServerSettings.LEADERSHIP_ALLOWED.name()));
-        if (!node.movesTo().isEmpty()) NodeSettingChange.set(admin, node, ServerSettings.REPLICAS_MOVE_TO, "");
-        var results = PreferredLeaders.elect(
-                admin,
-                TopicQueries.describeAll(admin),
-                partition -> partition.replicas().getFirst().id() == id);
-        long refused = results.stream().filter(result -> !result.isElected()).count();
-        int leads = ledPartitions(admin).size();
+    private int undoDrain(NodeStatus node) throws Exception {
+        if (!dryRun.run(this, NodeChanges.undrain(node, TopicMetadata.all(kafka())))) return ExitCode.OK;
+        var topics = TopicMetadata.all(kafka());
+        int refused =
+                ElectPreferredLeaders.of(topics, each -> each == id).leaders().size();
+        long leads = node.leads(ClusterState.partitionsOf(topics));
         if (json) print(Json.object("node", id, "drained", false, "leads", leads));
         else
             out().println("node %d can lead partitions again, and leads %s"

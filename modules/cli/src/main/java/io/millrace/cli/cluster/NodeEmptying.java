@@ -7,13 +7,11 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.BalanceQuery;
-import io.millrace.cli.query.ClusterFeatures;
 import io.millrace.cli.query.NodeContents;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.NodeSettingChange;
+import io.millrace.client.cluster.ClusterFeatures;
+import io.millrace.client.cluster.NodeChanges;
 import io.millrace.client.cluster.NodeState;
-import io.millrace.config.ServerSettings;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
@@ -21,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
 /// Moves all replicas of a node to other nodes, and waits for that. The cluster does the work: it goes on when
@@ -43,15 +40,13 @@ final class NodeEmptying {
     private static final long BYTES_PER_PARTITION = 1 << 20;
 
     private final AdminCommand command;
-    private final Admin admin;
-    private final RegisteredNode node;
+    private final NodeStatus node;
     private final String movesTo;
     private boolean isStarted;
 
     /// @param movesTo [PlanRequest.EmptyNode#ANY_NODE], or the id of the node that gets all replicas
-    NodeEmptying(AdminCommand command, Admin admin, RegisteredNode node, String movesTo) {
+    NodeEmptying(AdminCommand command, NodeStatus node, String movesTo) {
         this.command = command;
-        this.admin = admin;
         this.node = node;
         this.movesTo = movesTo;
     }
@@ -63,13 +58,12 @@ final class NodeEmptying {
                     ExitCode.FAILED,
                     "replicas cannot be moved until the upgrade of the cluster is complete",
                     "when all nodes run the new release: millrace cluster upgrade");
-        return BalanceQuery.plan(admin, new PlanRequest.EmptyNode(node.id(), movesTo));
+        return BalanceQuery.plan(command.kafka(), new PlanRequest.EmptyNode(node.id(), movesTo));
     }
 
     /// Whether the feature level of the cluster allows that.
     boolean canMoveReplicas() throws Exception {
-        var levels = ClusterFeatures.describe(admin).clusterLevels();
-        return levels.isPresent() && levels.get().current() >= ClusterFeatures.REASSIGNMENT_LEVEL;
+        return ClusterFeatures.describe(command.kafka()).includes(ClusterFeatures.REASSIGNMENT_LEVEL);
     }
 
     /// Shows what would move, and what prevents it.
@@ -101,7 +95,7 @@ final class NodeEmptying {
     }
 
     private boolean isAnotherNodeUnavailable() throws Exception {
-        return NodeQueries.describeAll(admin).stream()
+        return NodeStatus.all(command.kafka()).stream()
                 .filter(other -> other.id() != node.id())
                 .anyMatch(other -> !other.takesReplicas() || other.state() == NodeState.DRAINED);
     }
@@ -135,7 +129,7 @@ final class NodeEmptying {
     /// must not wait for a partition that cannot move.
     void startPossibleMoves(BalancePlan plan) throws Exception {
         if (plan.moves().isEmpty()) return;
-        NodeSettingChange.set(admin, node, ServerSettings.REPLICAS_MOVE_TO, movesTo);
+        NodeChanges.empty(node, movesTo).run(command.kafka());
         isStarted = true;
         command.noteWithCommand("the cluster moves %s away from node %d; to end that: millrace node uncordon %2$d"
                 .formatted(CountFormat.format(plan.moves().size(), "partition"), node.id()));
@@ -144,11 +138,11 @@ final class NodeEmptying {
     /// Starts to move the replicas, and returns when the node has none. Fails when only partitions without a
     /// leader are left.
     void run() throws Exception {
-        if (!isStarted) NodeSettingChange.set(admin, node, ServerSettings.REPLICAS_MOVE_TO, movesTo);
+        if (!isStarted) NodeChanges.empty(node, movesTo).run(command.kafka());
         long startNs = System.nanoTime();
         long deadlineNs =
                 startNs + command.connectionOptions.timeoutOr(DEFAULT_WAIT).toNanos();
-        var first = NodeContents.of(admin, node.id());
+        var first = NodeContents.of(command.kafka(), node.id());
         if (first.partitions() > 0 && !isStarted)
             command.noteWithCommand("this goes on if you press Ctrl-C; to end it: millrace node uncordon " + node.id());
         var left = first;
@@ -170,7 +164,7 @@ final class NodeEmptying {
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
             long pollNs = System.nanoTime();
-            left = NodeContents.of(admin, node.id());
+            left = NodeContents.of(command.kafka(), node.id());
             if (left.partitions() > 0)
                 LockSupport.parkNanos(MIN_POLL_PAUSE_FACTOR * (System.nanoTime() - pollNs) - POLL_INTERVAL_NS);
         }

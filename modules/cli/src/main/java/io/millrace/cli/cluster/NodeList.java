@@ -2,8 +2,9 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.ClusterState;
+import io.millrace.client.cluster.NodeStatus;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
@@ -30,8 +31,7 @@ final class NodeList extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var nodes =
-                new NodeTable(NodeQueries.describeAll(admin), TopicQueries.partitions(TopicQueries.describeAll(admin)));
+        var nodes = new NodeTable(NodeStatus.all(kafka()), ClusterState.partitionsOf(TopicMetadata.all(kafka())));
         if (json) print(Json.object("nodes", nodes.toJson()));
         else print(nodes.toTable());
         return ExitCode.OK;

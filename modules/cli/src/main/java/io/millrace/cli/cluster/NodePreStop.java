@@ -3,7 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.NodeQueries;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.io.IOException;
@@ -91,8 +91,8 @@ final class NodePreStop extends AdminCommand {
     private void removeNode(Admin admin) throws Exception {
         int id = NodeDataDir.read(data).nodeId();
         note("the StatefulSet was scaled down: removing node " + id);
-        var node = NodeQueries.find(NodeQueries.describeAll(admin), id);
-        var emptying = new NodeEmptying(this, admin, node, EmptyNode.ANY_NODE_OR_NONE);
+        var node = NodeStatus.find(NodeStatus.all(kafka()), id);
+        var emptying = new NodeEmptying(this, node, EmptyNode.ANY_NODE_OR_NONE);
         awaitPossible(emptying);
         emptying.run();
         NodeUnregistration.remove(this, admin, node);

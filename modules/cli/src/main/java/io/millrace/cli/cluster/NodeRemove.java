@@ -3,10 +3,9 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.BalanceQuery;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.NodeState;
+import io.millrace.client.cluster.NodeStatus;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
@@ -49,21 +48,21 @@ final class NodeRemove extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var nodes = NodeQueries.describeAll(admin);
-        var node = NodeQueries.find(nodes, id);
+        var nodes = NodeStatus.all(kafka());
+        var node = NodeStatus.find(nodes, id);
         boolean isStopped = node.state() == NodeState.FENCED;
         var movesTo = mayReduceCopies ? EmptyNode.ANY_NODE_OR_NONE : EmptyNode.ANY_NODE;
-        var emptying = new NodeEmptying(this, admin, node, movesTo);
+        var emptying = new NodeEmptying(this, node, movesTo);
         if (options.isDryRun) {
             var plan = emptying.plan();
-            if (isStopped && plan.obstacles().isEmpty()) describeRemovalOfStopped(plan, fewerCopies(admin, nodes));
+            if (isStopped && plan.obstacles().isEmpty()) describeRemovalOfStopped(plan, fewerCopies(nodes));
             int exitCode = emptying.printDryRun(plan);
-            if (!json) alternative(plan, admin, nodes).ifPresent(way -> noteWithCommand("add a node, or " + way));
+            if (!json) alternative(plan, nodes).ifPresent(way -> noteWithCommand("add a node, or " + way));
             return exitCode;
         }
         if (!isStopped) {
             var plan = emptying.plan();
-            emptying.requirePossible(plan, alternative(plan, admin, nodes));
+            emptying.requirePossible(plan, alternative(plan, nodes));
         }
         options.confirmation.require(
                 context(), "Remove node %d? It cannot rejoin with its current data.".formatted(id));
@@ -88,21 +87,21 @@ final class NodeRemove extends AdminCommand {
         if (!fewer.partitions().isEmpty()) note(fewer.toString());
     }
 
-    private FewerCopies fewerCopies(Admin admin, List<RegisteredNode> nodes) throws Exception {
-        return FewerCopies.afterRemoval(id, nodes, TopicQueries.describeAll(admin));
+    private FewerCopies fewerCopies(List<NodeStatus> nodes) throws Exception {
+        return FewerCopies.afterRemoval(id, nodes, TopicMetadata.all(kafka()));
     }
 
     /// What the user can do about the obstacles of `plan`, besides adding a node. Empty for a stopped node:
     /// its obstacles include the remedy.
-    private Optional<String> alternative(BalancePlan plan, Admin admin, List<RegisteredNode> nodes) throws Exception {
+    private Optional<String> alternative(BalancePlan plan, List<NodeStatus> nodes) throws Exception {
         var stopped = nodes.stream()
                 .filter(node -> node.state() == NodeState.FENCED)
-                .map(RegisteredNode::id)
+                .map(NodeStatus::id)
                 .toList();
         if (plan.obstacles().isEmpty() || stopped.contains(id)) return Optional.empty();
         if (!stopped.isEmpty()) return Optional.of("start node %d again".formatted(stopped.getFirst()));
-        var fewer = fewerCopies(admin, nodes);
-        var reduced = BalanceQuery.plan(admin, new EmptyNode(id, EmptyNode.ANY_NODE_OR_NONE));
+        var fewer = fewerCopies(nodes);
+        var reduced = BalanceQuery.plan(kafka(), new EmptyNode(id, EmptyNode.ANY_NODE_OR_NONE));
         return reduced.obstacles().isEmpty() && !fewer.partitions().isEmpty()
                 ? Optional.of("accept that %s: millrace node remove %d --fewer-copies".formatted(fewer, id))
                 : Optional.empty();

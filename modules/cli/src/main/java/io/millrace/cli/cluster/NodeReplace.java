@@ -3,8 +3,8 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.NodeQueries;
 import io.millrace.client.cluster.NodeState;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
@@ -41,17 +41,15 @@ final class NodeReplace extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        var nodes = NodeQueries.describeAll(admin);
-        var node = NodeQueries.find(nodes, old);
-        var target = NodeQueries.find(nodes, successor);
-        if (target.state() != NodeState.UP
-                || target.isCordoned()
-                || !target.movesTo().isEmpty())
+        var nodes = NodeStatus.all(kafka());
+        var node = NodeStatus.find(nodes, old);
+        var target = NodeStatus.find(nodes, successor);
+        if (target.state() != NodeState.UP || !target.takesReplicas())
             throw new CommandException(
                     ExitCode.FAILED,
                     "node %d cannot take replicas: it is %s".formatted(successor, target.describeState()),
                     "see: millrace node list");
-        var emptying = new NodeEmptying(this, admin, node, Integer.toString(successor));
+        var emptying = new NodeEmptying(this, node, Integer.toString(successor));
         var plan = emptying.plan();
         if (options.isDryRun) return emptying.printDryRun(plan);
         boolean isAnyMoveUrgent =

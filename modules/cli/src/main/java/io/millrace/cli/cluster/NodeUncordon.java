@@ -1,13 +1,14 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.NodeSettingChange;
-import io.millrace.config.ServerSettings;
+import io.millrace.client.cluster.NodeChanges;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace node uncordon ID`: gives a node new replicas again, also if it was being emptied.
@@ -25,13 +26,13 @@ final class NodeUncordon extends AdminCommand {
     @Parameters(paramLabel = "ID", description = "The node id.")
     private int id;
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public int execute(Admin admin) throws Exception {
-        var node = NodeQueries.find(NodeQueries.describeAll(admin), id);
-        NodeSettingChange.set(admin, node, ServerSettings.CORDONED_LOG_DIRS, "");
-        NodeSettingChange.set(admin, node, ServerSettings.REPLICAS_MOVE_TO, "");
-        // drain --replicas sets both
-        if (!node.movesTo().isEmpty()) NodeSettingChange.set(admin, node, ServerSettings.LEADERSHIP_ALLOWED, "");
+        var node = NodeStatus.find(NodeStatus.all(kafka()), id);
+        if (!dryRun.run(this, NodeChanges.uncordon(node))) return ExitCode.OK;
         if (json) print(Json.object("node", id, "cordoned", false));
         else out().println("node " + id + " gets new replicas again");
         return ExitCode.OK;

@@ -1,8 +1,8 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.client.cluster.NodeState;
+import io.millrace.client.cluster.NodeStatus;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -26,13 +26,13 @@ final class NodeUnregistration {
 
     private NodeUnregistration() {}
 
-    static void remove(AdminCommand command, Admin admin, RegisteredNode node) throws Exception {
+    static void remove(AdminCommand command, Admin admin, NodeStatus node) throws Exception {
         remove(node, () -> AdminCommand.await(admin.unregisterBroker(node.id()).all()), command::note);
     }
 
     /// @param request  sends one UnregisterBroker request, and throws the error of its response
     /// @param progress receives a line for the user
-    static void remove(RegisteredNode node, Callable<?> request, Consumer<String> progress) throws Exception {
+    static void remove(NodeStatus node, Callable<?> request, Consumer<String> progress) throws Exception {
         boolean isStopped = node.state() == NodeState.FENCED;
         long deadlineNs = System.nanoTime() + HANDOVER_TIMEOUT.toNanos();
         for (int attempt = 1; ; attempt++) {

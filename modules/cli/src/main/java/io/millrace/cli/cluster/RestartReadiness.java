@@ -1,13 +1,13 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.CountFormat;
-import io.millrace.cli.query.ClusterFeatures;
-import io.millrace.cli.query.NodeQueries;
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
-import io.millrace.cli.query.QuorumState;
-import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.RequestSender;
+import io.millrace.client.cluster.ClusterFeatures;
+import io.millrace.client.cluster.ClusterState;
 import io.millrace.client.cluster.NodeState;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.PartitionHealth;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import io.millrace.model.VoterCount;
 import java.time.Duration;
@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.jspecify.annotations.Nullable;
 
 /// Whether another node of a cluster may be stopped: all nodes are up, and have everything that the others have.
@@ -36,29 +36,30 @@ record RestartReadiness(
     /// Two heartbeats of the metadata log, and some time for them to arrive.
     private static final long VOTER_REPORT_DELAY_NS = Duration.ofMillis(600).toNanos();
 
-    static RestartReadiness check(Admin admin) throws Exception {
-        var nodes = NodeQueries.describeAll(admin);
-        var quorum = QuorumState.describe(admin, QuorumState.SHORT_TIMEOUT).filter(info -> info.leaderId() >= 0);
-        var lateVoters = quorum.isPresent() ? lateVoters(admin, quorum.get(), down(nodes)) : null;
+    static RestartReadiness check(RequestSender kafka) throws Exception {
+        var nodes = NodeStatus.all(kafka);
+        var quorum =
+                ClusterState.awaitQuorum(kafka, ClusterQuorum.SHORT_TIMEOUT).filter(info -> info.leaderId() >= 0);
+        var lateVoters = quorum.isPresent() ? lateVoters(kafka, quorum.get(), down(nodes)) : null;
         // The voters of Kafka do not follow the number of its brokers.
-        boolean isMillrace = ClusterFeatures.describe(admin).clusterLevels().isPresent();
+        boolean isMillrace = ClusterFeatures.describe(kafka).clusterLevels().isPresent();
         int missingVoters = isMillrace && quorum.isPresent()
-                ? missingVoters(nodes, quorum.get().voters().size())
+                ? missingVoters(nodes, quorum.get().currentVoters().size())
                 : 0;
-        var partitions = PartitionHealth.of(TopicQueries.partitions(TopicQueries.describeAll(admin)));
+        var partitions = PartitionHealth.ofMetadata(ClusterState.partitionsOf(TopicMetadata.all(kafka)));
         return new RestartReadiness(nodes.size(), down(nodes), lateVoters, missingVoters, partitions);
     }
 
     /// The nodes that cannot take over from another one. A node that cannot write to its disk serves no producers.
-    static List<Integer> down(List<RegisteredNode> nodes) {
+    static List<Integer> down(List<NodeStatus> nodes) {
         return nodes.stream()
                 .filter(node -> node.state() != NodeState.UP && node.state() != NodeState.DRAINED)
-                .map(RegisteredNode::id)
+                .map(NodeStatus::id)
                 .toList();
     }
 
     /// Nodes become voters a moment after they have joined. Until then, the loss of one node can stop the quorum.
-    static int missingVoters(List<RegisteredNode> nodes, int voters) {
+    static int missingVoters(List<NodeStatus> nodes, int voters) {
         int candidates =
                 (int) nodes.stream().filter(node -> node.movesTo().isEmpty()).count();
         return Math.max(0, VoterCount.forNodes(candidates) - voters);
@@ -66,20 +67,21 @@ record RestartReadiness(
 
     /// Voters report their progress with the next heartbeats. While the metadata keeps changing they always seem to
     /// be behind, so they get a moment to reach the high watermark of `quorum`.
-    private static List<Integer> lateVoters(Admin admin, QuorumInfo quorum, List<Integer> down) throws Exception {
+    private static List<Integer> lateVoters(RequestSender kafka, PartitionData quorum, List<Integer> down)
+            throws Exception {
         long highWatermark = quorum.highWatermark();
         var behind = votersBefore(highWatermark, quorum);
         if (behind.isEmpty() || !down.isEmpty()) return behind;
         LockSupport.parkNanos(VOTER_REPORT_DELAY_NS);
         return votersBefore(
                 highWatermark,
-                QuorumState.describe(admin, QuorumState.SHORT_TIMEOUT).orElse(quorum));
+                ClusterState.awaitQuorum(kafka, ClusterQuorum.SHORT_TIMEOUT).orElse(quorum));
     }
 
-    private static List<Integer> votersBefore(long offset, QuorumInfo quorum) {
-        return quorum.voters().stream()
+    private static List<Integer> votersBefore(long offset, PartitionData quorum) {
+        return quorum.currentVoters().stream()
                 .filter(voter -> voter.logEndOffset() < offset)
-                .map(QuorumInfo.ReplicaState::replicaId)
+                .map(ReplicaState::replicaId)
                 .sorted()
                 .toList();
     }

@@ -1,15 +1,12 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.AdminCommand;
+import io.millrace.client.RequestSender;
+import io.millrace.client.config.Setting;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.TopicSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /// What an upgrade means for topics with `unclean.leader.election.enable=true`, which has had no effect so far.
 final class UncleanElectionStart {
@@ -19,23 +16,15 @@ final class UncleanElectionStart {
     private UncleanElectionStart() {}
 
     /// A line for the topics that have the setting, and a line for the topics that cannot be checked, if any.
-    static List<String> describe(Admin admin) throws Exception {
-        var topics = AdminCommand.await(admin.listTopics(new ListTopicsOptions().listInternal(true))
-                        .names())
-                .stream()
-                .map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name))
-                .toList();
+    static List<String> describe(RequestSender kafka) throws Exception {
+        var topics =
+                TopicMetadata.all(kafka).stream().map(topic -> topic.name()).toList();
         var unclean = new TreeSet<String>();
-        var unknown = new TreeSet<String>();
-        for (var topic : admin.describeConfigs(topics).values().entrySet()) {
-            try {
-                var entry = AdminCommand.await(topic.getValue()).get(SETTING);
-                if (entry != null && Boolean.parseBoolean(entry.value()))
-                    unclean.add(topic.getKey().name());
-            } catch (TopicAuthorizationException | UnknownTopicOrPartitionException _) {
-                unknown.add(topic.getKey().name());
-            }
-        }
+        var unknown = new TreeSet<>(topics);
+        Setting.ofTopics(kafka, topics, List.of(SETTING)).forEach((topic, settings) -> {
+            unknown.remove(topic);
+            if (Boolean.parseBoolean(Setting.valueIn(settings, TopicSettings.UNCLEAN_ELECTION))) unclean.add(topic);
+        });
         var lines = new ArrayList<String>();
         if (!unclean.isEmpty())
             lines.add("these topics have %s=true, and can lose records in a failover: %s"

@@ -22,7 +22,7 @@ public final class ClusterAdmin extends ForwardingAdmin {
     /// The connections that belong to an Admin client of the command line, and close with it.
     public static RequestSender kafka(Admin admin) throws Exception {
         var own = (ClusterAdmin) admin;
-        if (own.connections == null) own.connections = NodeConnections.of(admin);
+        if (own.connections == null) own.connections = NodeConnections.of(own);
         return own.connections;
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.common.KafkaException;
@@ -64,6 +65,11 @@ public final class ErrorExplanation {
                         SpellingSuggestion.suggestWord(setting, known)
                                 .map(near -> "did you mean: " + near)
                                 .orElse(null));
+            case ClientException e
+            when e.failure() instanceof Failure.NoSuchNode(var id, var known) ->
+                CommandException.notFound(
+                        "the cluster has no node " + id,
+                        known.stream().map(String::valueOf).collect(Collectors.joining(",", "its nodes: ", "")));
             case ClientException e -> ofClient(e);
             case UnansweredException e -> noResponse(e, connectionOptions, context);
             case UnknownTopicOrPartitionException e ->

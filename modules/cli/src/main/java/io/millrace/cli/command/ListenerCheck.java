@@ -69,8 +69,8 @@ record ListenerCheck(InetSocketAddress address, @Nullable Path commandConfig) {
     private boolean refuses(AbstractRequest request, Map<String, Object> properties, String protocol) {
         var withProtocol = new HashMap<>(properties);
         withProtocol.put(AdminClientConfig.SECURITY_PROTOCOL_CONFIG, protocol);
-        try {
-            NodeRequest.send(new AdminClientConfig(withProtocol), address, request, TIMEOUT_MS, MAX_RESPONSE_BYTES);
+        try (var connection = new NodeConnection(new AdminClientConfig(withProtocol), address, MAX_RESPONSE_BYTES)) {
+            connection.send(request.apiKey(), request.version(), request.data(), TIMEOUT_MS);
             return false;
         } catch (SocketTimeoutException _) {
             return false;

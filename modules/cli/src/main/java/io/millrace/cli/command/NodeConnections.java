@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -26,12 +25,15 @@ import org.apache.kafka.common.requests.AbstractResponse;
 
 /// Sends the requests of the module `client` to the nodes, with the TLS and the login of the Admin client. Any thread
 /// may use it; requests that are sent at the same time get separate connections.
-public final class NodeConnections implements RequestSender, AutoCloseable {
+final class NodeConnections implements RequestSender, AutoCloseable {
 
     /// Less than the first bytes of TLS or HTTP, read as a size.
     private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+
+    /// A frozen node holds a query up for no longer, however long the command may wait.
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(30);
 
     /// A request that gets only these errors has changed nothing, and may succeed later.
     private static final Set<Errors> POSTPONED = Set.of(Errors.NOT_CONTROLLER, Errors.THROTTLING_QUOTA_EXCEEDED);
@@ -49,8 +51,8 @@ public final class NodeConnections implements RequestSender, AutoCloseable {
     }
 
     /// Finds the nodes of the cluster.
-    public static NodeConnections of(Admin admin) throws Exception {
-        var connections = new NodeConnections(NodeRequest.config(admin));
+    static NodeConnections of(ClusterAdmin admin) throws Exception {
+        var connections = new NodeConnections(admin.config());
         var nodes = AdminCommand.await(admin.describeCluster().nodes());
         if (nodes.isEmpty()) throw new IOException("the cluster has no nodes");
         for (var node : nodes) connections.add(node.id(), node.host(), node.port());
@@ -103,7 +105,8 @@ public final class NodeConnections implements RequestSender, AutoCloseable {
             try {
                 var connection = connection(node, timeout);
                 mayRepeat = isQuery(call);
-                var response = exchange(node, connection, call, timeout);
+                var wait = mayRepeat && timeout.compareTo(QUERY_TIMEOUT) > 0 ? QUERY_TIMEOUT : timeout;
+                var response = exchange(node, connection, call, wait);
                 var errors = response.errorCounts().keySet();
                 if (errors.isEmpty() || !POSTPONED.containsAll(errors) || System.nanoTime() - deadlineNs >= 0)
                     return call.responseType().cast(response.data());
@@ -117,6 +120,7 @@ public final class NodeConnections implements RequestSender, AutoCloseable {
 
     private static boolean isQuery(Call<?> call) {
         return call.api() == ApiKeys.METADATA
+                || call.api() == ApiKeys.API_VERSIONS
                 || call.api() == ApiKeys.FIND_COORDINATOR
                 || call.api().name().startsWith("DESCRIBE_");
     }

@@ -3,6 +3,7 @@ package io.millrace.cli.config;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.ConfigTarget;
+import io.millrace.client.config.Setting;
 import io.millrace.json.Json;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.ArgGroup;
@@ -29,18 +30,18 @@ final class ConfigGet extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         var resource = target.resolve(admin);
-        var entry = ConfigTarget.entries(admin, resource).stream()
+        var entry = Setting.require(kafka(), resource).stream()
                 .filter(candidate -> candidate.name().equals(key))
                 .findFirst()
                 .orElse(null);
-        if (entry == null) throw ConfigTarget.missingSetting(admin, resource, key);
+        if (entry == null) throw ConfigTarget.missingSetting(kafka(), resource, key);
         if (json) {
             print(Json.object(
                     "kind", ConfigTarget.kindName(resource),
                     "resource", resource.name(),
                     "name", key,
                     "value", entry.value(),
-                    "source", ConfigTarget.sourceName(entry)));
+                    "source", entry.source()));
         } else {
             out().println(ConfigTarget.format(entry));
         }

@@ -4,9 +4,9 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.ConfigTarget;
+import io.millrace.client.config.Setting;
 import io.millrace.json.Json;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -32,17 +32,17 @@ final class ConfigList extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         var resource = target.resolve(admin);
-        var entries = ConfigTarget.entries(admin, resource).stream()
-                .filter(entry -> all || ConfigTarget.source(entry) != ConfigEntry.ConfigSource.DEFAULT_CONFIG)
+        var entries = Setting.require(kafka(), resource).stream()
+                .filter(entry -> all || !entry.source().equals("default"))
                 .toList();
         if (json) {
             var configs = entries.stream()
                     .map(entry -> Json.object(
                             "name", entry.name(),
                             "value", entry.value(),
-                            "source", ConfigTarget.sourceName(entry),
+                            "source", entry.source(),
                             "readOnly", entry.isReadOnly() && resource.type() != ConfigResource.Type.TOPIC,
-                            "sensitive", entry.isSensitive()))
+                            "sensitive", entry.isSecret()))
                     .toList();
             print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "configs", configs));
             return ExitCode.OK;
@@ -52,8 +52,7 @@ final class ConfigList extends AdminCommand {
             return ExitCode.OK;
         }
         var table = new Table("CONFIG", "VALUE", "SOURCE");
-        entries.forEach(
-                entry -> table.addRow(entry.name(), ConfigTarget.format(entry), ConfigTarget.sourceName(entry)));
+        entries.forEach(entry -> table.addRow(entry.name(), ConfigTarget.format(entry), entry.source()));
         print(table);
         return ExitCode.OK;
     }

@@ -1,18 +1,21 @@
 package io.millrace.cli.config;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.ConfigTarget;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
+import io.millrace.client.config.ChangeSettings;
+import io.millrace.client.plan.Plan;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.json.Json;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace config set KEY=VALUE...`: changes settings, all or none of them.
@@ -32,10 +35,14 @@ final class ConfigSet extends AdminCommand {
     @ArgGroup(multiplicity = "1")
     private ConfigTarget target = new ConfigTarget();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public int execute(Admin admin) throws Exception {
         var resource = target.resolve(admin);
-        ConfigTarget.alter(admin, resource, settings, List.of());
+        if (!dryRun.run(this, Plan.of(new ChangeSettings(resource.type(), resource.name(), settings))))
+            return ExitCode.OK;
         if (json) {
             print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "set", settings));
         } else {
@@ -47,7 +54,8 @@ final class ConfigSet extends AdminCommand {
         }
         var deadLetters = settings.get(DeadLetterSettings.TOPIC.name());
         if (deadLetters != null && resource.type() == ConfigResource.Type.GROUP)
-            DeadLetterTopicWarning.warning(admin, resource.name(), deadLetters).ifPresent(this::note);
+            DeadLetterTopicWarning.warning(kafka(), resource.name(), deadLetters)
+                    .ifPresent(this::note);
         return ExitCode.OK;
     }
 }

@@ -1,15 +1,18 @@
 package io.millrace.cli.config;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.ConfigTarget;
+import io.millrace.client.config.ChangeSettings;
+import io.millrace.client.plan.Plan;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `millrace config unset KEY...`: removes settings, so that their defaults apply.
@@ -29,10 +32,15 @@ final class ConfigUnset extends AdminCommand {
     @ArgGroup(multiplicity = "1")
     private ConfigTarget target = new ConfigTarget();
 
+    @Mixin
+    private final DryRun dryRun = new DryRun();
+
     @Override
     public int execute(Admin admin) throws Exception {
         var resource = target.resolve(admin);
-        ConfigTarget.alter(admin, resource, Map.of(), keys);
+        ConfigTarget.requireKnown(kafka(), resource, keys);
+        if (!dryRun.run(this, Plan.of(ChangeSettings.reset(resource.type(), resource.name(), keys))))
+            return ExitCode.OK;
         if (json) {
             print(Json.object("kind", ConfigTarget.kindName(resource), "name", resource.name(), "unset", keys));
         } else {

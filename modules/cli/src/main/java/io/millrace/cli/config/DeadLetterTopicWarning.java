@@ -1,15 +1,14 @@
 package io.millrace.cli.config;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.query.ConfigTarget;
-import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.RequestSender;
+import io.millrace.client.config.Setting;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Warns if share groups cannot send records to the dead-letter topic that was chosen for a group. Brokers accept the
 /// setting, as Kafka does, because the topic can be prepared later.
@@ -21,9 +20,9 @@ final class DeadLetterTopicWarning {
     /// already.
     ///
     /// @param topic the new value of the setting
-    static Optional<String> warning(Admin admin, String group, String topic) {
+    static Optional<String> warning(RequestSender kafka, String group, String topic) {
         try {
-            return check(admin, topic.strip())
+            return check(kafka, topic.strip())
                     .map(reason -> "warning: dead letters of %s cannot be written: %s".formatted(group, reason));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -33,20 +32,17 @@ final class DeadLetterTopicWarning {
         }
     }
 
-    private static Optional<String> check(Admin admin, String topic) throws Exception {
+    private static Optional<String> check(RequestSender kafka, String topic) throws Exception {
         if (topic.isEmpty()) return Optional.empty();
-        var node = AdminCommand.await(admin.describeCluster().controller());
-        var server = values(admin, new ConfigResource(ConfigResource.Type.BROKER, node.idString()));
-        boolean exists = !TopicQueries.describeExisting(admin, List.of(topic)).isEmpty();
-        var settings = exists ? values(admin, new ConfigResource(ConfigResource.Type.TOPIC, topic)) : null;
-        return DeadLetterSettings.refusal(topic, settings, server);
+        boolean exists =
+                TopicMetadata.find(kafka, topic, false).errorCode() != Errors.UNKNOWN_TOPIC_OR_PARTITION.code();
+        var settings = exists ? values(kafka, new ConfigResource(ConfigResource.Type.TOPIC, topic)) : null;
+        return DeadLetterSettings.refusal(topic, settings, values(kafka, ConfigTarget.node(kafka.nodeId())));
     }
 
-    private static ConfigValues values(Admin admin, ConfigResource resource) throws Exception {
-        var texts = new HashMap<String, String>();
-        for (var entry : ConfigTarget.entries(admin, resource))
-            if (entry.name().startsWith("errors.deadletterqueue.") && entry.value() != null)
-                texts.put(entry.name(), entry.value());
+    private static ConfigValues values(RequestSender kafka, ConfigResource resource) throws Exception {
+        var texts = Setting.values(Setting.require(kafka, resource));
+        texts.keySet().removeIf(name -> !name.startsWith("errors.deadletterqueue."));
         return ConfigValues.of(texts);
     }
 }

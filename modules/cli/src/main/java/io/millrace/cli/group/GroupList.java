@@ -6,10 +6,11 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.ClientException;
+import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.group.GroupCatalog;
 import io.millrace.client.group.GroupDescription;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -60,7 +61,7 @@ final class GroupList extends AdminCommand {
                 .filter(group -> types.isEmpty() || types.contains(GroupType.parse(type(group))))
                 .toList();
         var members = memberCounts(groups);
-        var unavailable = unavailableGroups(admin);
+        var unavailable = unavailableGroups();
         if (unavailable.isEmpty() || !groups.isEmpty()) printGroups(groups, members);
         if (unavailable.isPresent()) throw unavailable.get();
         return ExitCode.OK;
@@ -68,12 +69,10 @@ final class GroupList extends AdminCommand {
 
     /// Groups are stored in the partitions of `__consumer_offsets`. ListGroups silently omits those whose
     /// partition has no leader, so report these partitions as an error.
-    private static Optional<CommandException> unavailableGroups(Admin admin) throws Exception {
+    private Optional<CommandException> unavailableGroups() throws Exception {
         var name = Topic.GROUP_METADATA_TOPIC_NAME;
-        var partitions = TopicQueries.partitions(TopicQueries.describeExisting(admin, List.of(name)));
-        long withoutLeader = partitions.stream()
-                .filter(partition -> !TopicQueries.hasLeader(partition))
-                .count();
+        var partitions = TopicMetadata.find(kafka(), name, false).partitions();
+        long withoutLeader = PartitionHealth.ofMetadata(partitions).offline();
         if (withoutLeader == 0) return Optional.empty();
         return Optional.of(new CommandException(
                 ExitCode.FAILED,

@@ -4,7 +4,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.client.link.LinkDocuments;
 import io.millrace.client.link.LinkRequests;
 import io.millrace.model.link.Difference;
@@ -35,9 +34,7 @@ abstract class LinkCommand extends AdminCommand {
 
     @Override
     public final int execute(Admin admin) throws Exception {
-        try (var nodes = NodeConnections.of(admin)) {
-            return execute(new LinkRequests(nodes));
-        }
+        return execute(new LinkRequests(kafka()));
     }
 
     /// Does the work of the command, and returns its exit code.

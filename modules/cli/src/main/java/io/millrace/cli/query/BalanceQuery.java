@@ -1,9 +1,11 @@
 package io.millrace.cli.query;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeRequest;
+import io.millrace.client.Call;
+import io.millrace.client.NodeRequests;
+import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
 import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest;
 import io.millrace.wire.BalancePlanField;
@@ -12,16 +14,9 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
-import org.apache.kafka.common.requests.ListPartitionReassignmentsResponse;
 
 /// Requests what the controller would move.
 public final class BalanceQuery {
-
-    /// Tens of thousands of moves are smaller.
-    private static final int MAX_RESPONSE_BYTES = 64 << 20;
 
     /// The controller first asks all nodes, and waits up to five seconds for them.
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
@@ -36,17 +31,18 @@ public final class BalanceQuery {
 
         /// @return empty if the node knows no controller
         /// @throws IOException when it does not respond
-        Optional<BalancePlan> ask(Node node) throws IOException;
+        Optional<BalancePlan> ask(int node) throws IOException, InterruptedException;
     }
 
-    public static BalancePlan plan(Admin admin, PlanRequest request) throws Exception {
-        var nodes = AdminCommand.await(admin.describeCluster().nodes());
-        return awaitPlan(
-                nodes, node -> BalancePlanField.read(ask(admin, node, request).data()), ELECTION_TIMEOUT);
+    public static BalancePlan plan(RequestSender kafka, PlanRequest request) throws Exception {
+        var call = Call.of(BalancePlanField.newRequest(request));
+        var nodes = Retries.within(kafka.timeout(), () -> NodeRequests.unfencedNodes(kafka));
+        return awaitPlan(nodes, node -> BalancePlanField.read(kafka.send(node, call, TIMEOUT)), ELECTION_TIMEOUT);
     }
 
     /// Asks again while no node has a plan, since the voters may be electing a controller.
-    static BalancePlan awaitPlan(Collection<Node> nodes, PlanSource source, Duration timeout) throws CommandException {
+    static BalancePlan awaitPlan(Collection<Integer> nodes, PlanSource source, Duration timeout)
+            throws CommandException, InterruptedException {
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (true) {
             try {
@@ -59,7 +55,8 @@ public final class BalanceQuery {
     }
 
     /// The cluster may still list a node that has just failed, so the others are asked, too.
-    static BalancePlan firstPlan(Collection<Node> nodes, PlanSource source) throws CommandException {
+    static BalancePlan firstPlan(Collection<Integer> nodes, PlanSource source)
+            throws CommandException, InterruptedException {
         var message = new StringBuilder("the cluster has no controller that could plan");
         IOException failure = null;
         for (var node : nodes) {
@@ -67,16 +64,10 @@ public final class BalanceQuery {
                 var plan = source.ask(node);
                 if (plan.isPresent()) return plan.get();
             } catch (IOException e) {
-                message.append("; node ").append(node.id()).append(": ").append(e.getMessage());
+                message.append("; ").append(e.getMessage());
                 failure = e;
             }
         }
         throw new CommandException(ExitCode.FAILED, message.toString(), "see: millrace cluster quorum", failure);
-    }
-
-    private static ListPartitionReassignmentsResponse ask(Admin admin, Node node, PlanRequest plan) throws IOException {
-        var request = new ListPartitionReassignmentsRequest.Builder(BalancePlanField.newRequest(plan)).build();
-        return (ListPartitionReassignmentsResponse)
-                NodeRequest.send(admin, node, request, Math.toIntExact(TIMEOUT.toMillis()), MAX_RESPONSE_BYTES);
     }
 }

@@ -1,12 +1,12 @@
 package io.millrace.cli.query;
 
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.client.config.Setting;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /// Warns if `min.insync.replicas` of a topic is larger than its number of replicas. Brokers accept such a setting,
@@ -51,10 +51,8 @@ public final class MinInSyncReplicasWarning {
     }
 
     private static Optional<String> configuredValue(Admin admin, String topic) throws Exception {
-        return ConfigTarget.entries(admin, new ConfigResource(ConfigResource.Type.TOPIC, topic)).stream()
-                .filter(entry -> entry.name().equals(MIN_INSYNC_REPLICAS) && entry.value() != null)
-                .map(ConfigEntry::value)
-                .findFirst();
+        return Setting.ofTopic(ClusterAdmin.kafka(admin), topic)
+                .map(settings -> Setting.values(settings).get(MIN_INSYNC_REPLICAS));
     }
 
     public static String warning(String topic, String value, int replicas) {

@@ -1,14 +1,17 @@
 package io.millrace.cli.query;
 
-import io.millrace.cli.command.AdminCommand;
+import io.millrace.client.NodeRequests;
+import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
+import io.millrace.client.cluster.ReplicaMove;
+import io.millrace.client.topic.ReplicaSizes;
+import io.millrace.client.topic.TopicMetadata;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.PartitionReassignment;
-import org.apache.kafka.common.Node;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /// The replicas that are still on a node while it is being emptied.
 ///
@@ -21,32 +24,28 @@ public record NodeContents(int partitions, long bytes, List<TopicPartition> offl
         this(partitions, bytes, List.of());
     }
 
-    public static NodeContents of(Admin admin, int node) throws Exception {
-        var moving = AdminCommand.await(admin.listPartitionReassignments().reassignments());
-        var live = AdminCommand.await(admin.describeCluster().nodes()).stream()
-                .map(Node::id)
-                .toList();
-        var sizes = ReplicaMoves.sizes(admin, live);
-        int partitions = 0;
-        long bytes = 0;
-        var offline = new ArrayList<TopicPartition>();
-        for (var topic : TopicQueries.describeAll(admin)) {
-            for (var partition : topic.partitions()) {
-                if (!TopicQueries.nodeIds(partition.replicas()).contains(node)) continue;
-                var name = new TopicPartition(topic.name(), partition.partition());
-                partitions++;
-                if (!TopicQueries.hasLeader(partition)) offline.add(name);
-                var adding = adding(moving.get(name));
-                boolean isOnAllNodes = adding.isEmpty()
-                        && TopicQueries.nodeIds(partition.replicas()).containsAll(live);
-                if (!isOnAllNodes) bytes += bytesLeft(sizes.getOrDefault(name, Map.of()), adding);
-            }
-        }
-        return new NodeContents(partitions, bytes, offline);
+    /// Waits for nodes that restart.
+    public static NodeContents of(RequestSender kafka, int node) throws IOException, InterruptedException {
+        return Retries.within(kafka.timeout(), () -> read(kafka, node));
     }
 
-    private static List<Integer> adding(@Nullable PartitionReassignment reassignment) {
-        return reassignment == null ? List.of() : reassignment.addingReplicas();
+    private static NodeContents read(RequestSender kafka, int node) throws IOException, InterruptedException {
+        var held = TopicMetadata.partitions(TopicMetadata.all(kafka));
+        held.values().removeIf(partition -> !partition.replicaNodes().contains(node));
+        var moving =
+                ReplicaMove.all(kafka).stream().collect(Collectors.toMap(ReplicaMove::partition, ReplicaMove::adding));
+        var live = NodeRequests.unfencedNodes(kafka);
+        var sizes = ReplicaSizes.of(kafka);
+        long bytes = 0;
+        var offline = new ArrayList<TopicPartition>();
+        for (var each : held.entrySet()) {
+            if (each.getValue().leaderId() < 0) offline.add(each.getKey());
+            var adding = moving.getOrDefault(each.getKey(), List.of());
+            boolean isOnAllNodes =
+                    adding.isEmpty() && each.getValue().replicaNodes().containsAll(live);
+            if (!isOnAllNodes) bytes += bytesLeft(sizes.byNode(each.getKey()), adding);
+        }
+        return new NodeContents(held.size(), bytes, offline);
     }
 
     /// @param sizes  the bytes on disk by node

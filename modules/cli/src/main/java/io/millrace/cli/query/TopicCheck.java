@@ -1,7 +1,6 @@
 package io.millrace.cli.query;
 
 import io.millrace.cli.command.ClusterAdmin;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Makes `produce` fail early if the topic does not exist.
@@ -63,9 +63,10 @@ public final class TopicCheck {
 
     /// That takes seconds while a link forwards.
     private static boolean isBeingCreated(Admin admin, String topic) throws Exception {
-        try (var nodes = NodeConnections.of(admin)) {
-            return TopicMetadata.find(nodes, topic, true).errorCode() == Errors.LEADER_NOT_AVAILABLE.code();
-        } catch (IOException _) {
+        try {
+            return TopicMetadata.find(ClusterAdmin.kafka(admin), topic, true).errorCode()
+                    == Errors.LEADER_NOT_AVAILABLE.code();
+        } catch (IOException | UnsupportedVersionException _) {
             return false; // an old Kafka does not know this version of the request; the list of topics decides
         }
     }

@@ -49,11 +49,6 @@ public final class TopicQueries {
         return describeExisting(admin, AdminCommand.await(listed.names()));
     }
 
-    /// All partitions of `topics`.
-    public static List<TopicPartitionInfo> partitions(Collection<TopicDescription> topics) {
-        return topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
-    }
-
     /// Describes one topic; fails with a hint if it does not exist.
     public static TopicDescription describe(Admin admin, String name) throws Exception {
         var found = describeExisting(admin, List.of(name));

@@ -1,14 +1,14 @@
 package io.millrace.cli.query;
 
-import io.millrace.cli.command.AdminCommand;
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.client.group.GroupCatalog;
+import io.millrace.client.security.Users;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.config.SpellingSuggestion;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import org.apache.kafka.common.errors.AuthorizationException;
 
 /// Warnings about names in ACLs and quotas that the cluster does not have, because they may be misspelt. They
 /// are no errors: users with a certificate or a token are not in the list of users, and topics and groups may be
@@ -24,12 +24,11 @@ public final class UnknownNames {
 
     /// @param name the name of a user, without a type
     /// @param undo the command that undoes what was done with the name; empty if nothing was
-    public static Optional<String> user(Admin admin, String name, String undo) throws Exception {
+    public static Optional<String> user(RequestSender kafka, String name, String undo) throws Exception {
         // distinguished names are those of certificates
         if (name.equals(ANY) || name.equals(ANONYMOUS) || name.contains("=")) return Optional.empty();
         return find(
-                () -> AdminCommand.await(admin.describeUserScramCredentials().all())
-                        .keySet(),
+                () -> Users.read(kafka).mechanisms().keySet(),
                 name,
                 "there is no user %s with a password",
                 "clients need a certificate or a token to be that user",
@@ -37,10 +36,11 @@ public final class UnknownNames {
     }
 
     /// @param undo as for [#user]
-    public static Optional<String> topic(Admin admin, String name, String undo) throws Exception {
+    public static Optional<String> topic(RequestSender kafka, String name, String undo) throws Exception {
         return find(
-                () -> AdminCommand.await(admin.listTopics(new ListTopicsOptions().listInternal(true))
-                        .names()),
+                () -> TopicMetadata.all(kafka).stream()
+                        .map(topic -> topic.name())
+                        .toList(),
                 name,
                 "there is no topic %s yet",
                 "",
@@ -48,10 +48,10 @@ public final class UnknownNames {
     }
 
     /// @param undo as for [#user]
-    public static Optional<String> group(Admin admin, String name, String undo) throws Exception {
+    public static Optional<String> group(RequestSender kafka, String name, String undo) throws Exception {
         return find(
-                () -> AdminCommand.await(admin.listGroups().valid()).stream()
-                        .map(GroupListing::groupId)
+                () -> GroupCatalog.readAvailable(kafka).groups().stream()
+                        .map(group -> group.groupId())
                         .toList(),
                 name,
                 "there is no group %s yet",
@@ -70,7 +70,8 @@ public final class UnknownNames {
                     .map(near -> "did you mean " + near + "?" + (undo.isEmpty() ? "" : " To undo this: " + undo))
                     .orElse(otherwise);
             return Optional.of(missing.formatted(name) + (next.isEmpty() ? "" : "; " + next));
-        } catch (AuthorizationException _) {
+        } catch (ClientException e) {
+            if (!e.isMissingRight()) throw e;
             return Optional.empty(); // who may add ACLs need not have the right to list everything
         }
     }

@@ -64,7 +64,7 @@ final class QuotaSet extends AdminCommand {
         } catch (ClientException e) {
             throw e.is(Errors.INVALID_REQUEST) ? QuotaLimits.explain(e, limits.keySet()) : e;
         }
-        var warnings = target.unknownNames(admin, limits.keySet());
+        var warnings = target.unknownNames(kafka(), limits.keySet());
         if (json) print(Json.object("target", target.toString(), "set", limits, "warnings", warnings));
         else limits.forEach((name, limit) -> out().println(target + ": " + name + " = " + Quotas.format(limit)));
         warnings.forEach(warning -> noteWithCommand("warning: " + warning));

@@ -4,13 +4,13 @@ import io.millrace.cli.acl.AclArguments;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.UnknownNames;
+import io.millrace.client.RequestSender;
 import io.millrace.client.security.Quotas;
 import io.millrace.model.access.MissingRight;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -65,10 +65,10 @@ final class QuotaTarget {
     /// Warnings about a user that does not exist. Client ids are not known to the cluster.
     ///
     /// @param quotas the quotas that were set
-    List<String> unknownNames(Admin admin, Collection<String> quotas) throws Exception {
+    List<String> unknownNames(RequestSender kafka, Collection<String> quotas) throws Exception {
         return user == null
                 ? List.of()
-                : UnknownNames.user(admin, user, removalCommand(user, quotas)).stream()
+                : UnknownNames.user(kafka, user, removalCommand(user, quotas)).stream()
                         .toList();
     }
 

@@ -1,20 +1,21 @@
 package io.millrace.cli.rabbitmq;
 
-import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.rabbitmq.ImportPlan.PlannedQueue;
 import io.millrace.cli.rabbitmq.ImportPlan.PlannedTopic;
 import io.millrace.cli.rabbitmq.ReportLine.Result;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.config.Setting;
+import io.millrace.client.group.GroupCatalog;
 import io.millrace.client.queue.NewQueue;
 import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueDescription;
 import io.millrace.client.queue.QueueQueries;
+import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicMetadata;
+import io.millrace.client.topic.TopicSpec;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.config.TopicSettings;
 import java.io.IOException;
@@ -24,16 +25,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +47,6 @@ final class ImportRun {
         boolean run() throws Exception;
     }
 
-    private final Admin admin;
     private final RequestSender kafka;
     private final @Nullable Integer partitions;
     private final boolean isDryRun;
@@ -60,13 +56,8 @@ final class ImportRun {
     private final Set<String> failed = new HashSet<>();
 
     /// @param partitions of new topics; null for the cluster's default
-    ImportRun(
-            Admin admin,
-            RequestSender kafka,
-            @Nullable Integer partitions,
-            boolean isDryRun,
-            Consumer<ReportLine> report) {
-        this.admin = admin;
+    ImportRun(RequestSender kafka, @Nullable Integer partitions, boolean isDryRun, Consumer<ReportLine> report) {
+
         this.kafka = kafka;
         this.partitions = partitions;
         this.isDryRun = isDryRun;
@@ -74,9 +65,9 @@ final class ImportRun {
     }
 
     void run(ImportPlan plan) throws Exception {
-        existingTopics.addAll(TopicQueries.topicNames(admin));
-        for (var group : AdminCommand.await(admin.listGroups().all()))
-            existingGroups.put(group.groupId(), group.type().orElse(GroupType.CLASSIC));
+        for (var topic : TopicMetadata.all(kafka)) existingTopics.add(topic.name());
+        for (var group : GroupCatalog.read(kafka))
+            existingGroups.put(group.groupId(), GroupType.parse(group.groupType()));
         for (var topic : plan.topics()) attempt("topic", topic.name(), topic.detail(), () -> create(topic));
         for (var queue : plan.queues()) {
             for (var view : queue.views()) attempt("view", view.name(), view.detail(), () -> create(view));
@@ -97,16 +88,16 @@ final class ImportRun {
         return queue.views().isEmpty()
                 && existingGroups.get(name) == GroupType.SHARE
                 && existingTopics.contains(name)
-                && ViewDefinition.find(ClusterAdmin.kafka(admin), name) != null;
+                && ViewDefinition.find(kafka, name) != null;
     }
 
     private void attempt(String kind, String name, String detail, Step step) throws Exception {
         try {
             var ifMissing = isDryRun ? Result.PLANNED : Result.CREATED;
             report.accept(new ReportLine(step.run() ? ifMissing : Result.EXISTS, kind, name, detail));
-        } catch (TimeoutException e) {
-            throw e; // each further step would wait as long
         } catch (ApiException | ClientException | CommandException e) {
+            // after a timeout, each further step would wait as long
+            if (e instanceof ClientException refused && refused.is(Errors.REQUEST_TIMED_OUT)) throw e;
             failed.add(name);
             report.accept(new ReportLine(Result.FAILED, kind, name, String.valueOf(e.getMessage())));
         }
@@ -120,21 +111,15 @@ final class ImportRun {
             return false;
         }
         if (isDryRun) return true;
-        var request =
-                new NewTopic(topic.name(), Optional.ofNullable(source == null ? partitions : null), Optional.empty());
-        AdminCommand.await(
-                admin.createTopics(List.of(request.configs(topic.config()))).all());
+        new CreateTopics(List.of(new TopicSpec(topic.name(), source == null ? partitions : null, null, topic.config())))
+                .run(kafka);
         return true;
     }
 
     private void requireSettings(String topic, Map<String, String> wanted) throws Exception {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        var config = Objects.requireNonNull(
-                AdminCommand.await(admin.describeConfigs(List.of(resource)).all())
-                        .get(resource));
+        var config = Setting.values(Setting.require(kafka, new ConfigResource(ConfigResource.Type.TOPIC, topic)));
         for (var setting : new TreeMap<>(wanted).entrySet()) {
-            var present = config.get(setting.getKey());
-            if (present == null || !setting.getValue().equals(present.value()))
+            if (!setting.getValue().equals(config.get(setting.getKey())))
                 throw refusal("%s exists without %s=%s; change or delete it, or use --prefix"
                         .formatted(topic, setting.getKey(), setting.getValue()));
         }

@@ -5,7 +5,6 @@ import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.json.Json;
 import io.millrace.model.UserText;
 import java.io.IOException;
@@ -82,14 +81,12 @@ final class RabbitImport extends AdminCommand {
     @Override
     public int execute(Admin admin) throws Exception {
         var lines = new ArrayList<ReportLine>();
-        try (var nodes = NodeConnections.of(admin)) {
-            new ImportRun(admin, nodes, partitions, isDryRun, line -> {
-                        lines.add(line);
-                        if (!json) out().println(line.text());
-                        out().flush();
-                    })
-                    .run(plan);
-        }
+        new ImportRun(kafka(), partitions, isDryRun, line -> {
+                    lines.add(line);
+                    if (!json) out().println(line.text());
+                    out().flush();
+                })
+                .run(plan);
         if (json)
             print(Json.object(
                     "dryRun",

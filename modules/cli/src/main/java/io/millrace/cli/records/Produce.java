@@ -1,6 +1,7 @@
 package io.millrace.cli.records;
 
 import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.ClusterAdmin;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ConnectionOptions;
 import io.millrace.cli.command.ErrorExplanation;
@@ -8,11 +9,11 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.InputLines;
 import io.millrace.cli.command.InterruptHandler;
 import io.millrace.cli.command.MissingRights;
-import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.TopicCheck;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.schema.RegistryOptions;
 import io.millrace.cli.schema.SchemaEncoder;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
@@ -259,8 +260,9 @@ public final class Produce extends CliCommand {
     /// The producer retries until its timeout, and then reports only that. If a disk is the reason, this says so.
     private void explainTimeout() {
         try (var admin = connectionOptions.admin(context())) {
-            for (var node : NodeQueries.describeAll(admin))
-                if (!node.diskProblem().isEmpty()) note("node %d: %s".formatted(node.id(), node.diskProblem()));
+            for (var node : NodeStatus.all(ClusterAdmin.kafka(admin)))
+                if (!node.diskProblems().isEmpty())
+                    note("node %d: %s".formatted(node.id(), String.join("; ", node.diskProblems())));
         } catch (Exception _) {
             // The timeout is reported already, and nothing more is known.
         }

@@ -3,9 +3,14 @@ package io.millrace.cli.topic;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.NodeRequests;
+import io.millrace.client.cluster.RecoverPartitions;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,15 +36,15 @@ final class OfflinePartitions {
     /// Recovers only the partitions that the user has seen, although more may lose their leader meanwhile.
     ///
     /// @return the exit code
-    int recover(Confirmation confirmation) throws Exception {
+    int recover(DryRun dryRun, Confirmation confirmation) throws Exception {
         var offline = describePartitions();
         offline.values().removeIf(TopicQueries::hasLeader);
         if (!offline.isEmpty()) {
             if (!command.json) print(offline);
-            confirmation.require(
-                    command.context(),
-                    "If the nodes under COMPLETE can be restarted, nothing is lost. Give up the records that only stopped nodes have?");
-            PartitionRecovery.run(admin, offline.keySet());
+            var plan = Plan.of(new RecoverPartitions(List.copyOf(offline.keySet())));
+            var question =
+                    "If the nodes under COMPLETE can be restarted, nothing is lost. Give up the records that only stopped nodes have?";
+            if (!dryRun.run(command, plan, confirmation, question)) return ExitCode.OK;
         }
         if (command.json) printJson(offline.keySet());
         else if (offline.isEmpty()) command.out().println("every partition has a leader: there is nothing to recover");
@@ -56,8 +61,7 @@ final class OfflinePartitions {
     }
 
     private void print(Map<TopicPartition, TopicPartitionInfo> offline) throws Exception {
-        var live =
-                TopicQueries.nodeIds(AdminCommand.await(admin.describeCluster().nodes()));
+        var live = NodeRequests.unfencedNodes(command.kafka());
         var table = new Table("PARTITION", "REPLICAS", "COMPLETE", "UP", "KEEPS");
         offline.forEach((partition, state) -> {
             var replicas = TopicQueries.nodeIds(state.replicas());
@@ -74,13 +78,16 @@ final class OfflinePartitions {
     }
 
     private void printJson(Set<TopicPartition> recovered) throws Exception {
-        var partitions = describePartitions();
+        var partitions = TopicMetadata.partitions(TopicMetadata.all(command.kafka()));
         partitions.keySet().retainAll(recovered);
         var objects = new ArrayList<Object>();
         partitions.forEach((partition, state) -> objects.add(Json.object(
-                "topic", partition.topic(),
-                "partition", partition.partition(),
-                "leader", TopicQueries.hasLeader(state) ? state.leader().id() : null)));
+                "topic",
+                partition.topic(),
+                "partition",
+                partition.partition(),
+                "leader",
+                state.leaderId() < 0 ? null : state.leaderId())));
         command.print(Json.object("partitions", objects));
     }
 }

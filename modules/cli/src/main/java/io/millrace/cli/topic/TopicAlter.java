@@ -6,16 +6,18 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.MinInSyncReplicasWarning;
-import io.millrace.cli.query.ReplicaMoves;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.topic.TopicChange;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.json.Json;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
@@ -117,9 +119,9 @@ final class TopicAlter extends AdminCommand {
                 System.nanoTime() + connectionOptions.timeoutOr(DEFAULT_WAIT).toNanos();
         var reported = "";
         while (true) {
-            var moves = ReplicaMoves.inProgress(admin, partitions);
+            var moves = ReplicaMove.among(kafka(), partitions);
             if (moves.isEmpty() && hasReplicas(admin)) return;
-            var progress = ReplicaMoves.summary(moves);
+            var progress = summary(moves);
             if (System.nanoTime() - deadlineNs > 0)
                 throw new CommandException(
                         ExitCode.FAILED,
@@ -156,5 +158,16 @@ final class TopicAlter extends AdminCommand {
 
     private static @Nullable Object change(int before, @Nullable Integer after) {
         return after == null ? null : Json.object("from", before, "to", after);
+    }
+
+    /// What is left to copy, for example `3 partitions, the slowest copied to 35%`.
+    static String summary(List<ReplicaMove> moves) {
+        var partitions = CountFormat.format(moves.size(), "partition");
+        return moves.stream()
+                .map(ReplicaMove::copiedPercent)
+                .filter(Objects::nonNull)
+                .min(Comparator.naturalOrder())
+                .map(percent -> partitions + ", the slowest copied to " + percent + "%")
+                .orElse(partitions);
     }
 }

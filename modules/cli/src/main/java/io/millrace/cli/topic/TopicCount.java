@@ -4,7 +4,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.read.MessageCounter;
 import io.millrace.client.topic.TopicMetadata;
@@ -31,12 +30,10 @@ final class TopicCount extends AdminCommand {
     public int execute(Admin admin) throws Exception {
         TopicQueries.describe(admin, name); // explains a wrong name
         prepareCodecs();
-        try (var nodes = NodeConnections.of(admin)) {
-            var counter = MessageCounter.start(nodes, TopicMetadata.find(nodes, name, false), Map.of());
-            countAll(counter);
-            if (json) printJson(counter);
-            else out().println(CountFormat.format(counter.messages(), "record"));
-        }
+        var counter = MessageCounter.start(kafka(), TopicMetadata.find(kafka(), name, false), Map.of());
+        countAll(counter);
+        if (json) printJson(counter);
+        else out().println(CountFormat.format(counter.messages(), "record"));
         return ExitCode.OK;
     }
 

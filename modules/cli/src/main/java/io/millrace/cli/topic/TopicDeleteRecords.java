@@ -4,31 +4,29 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
-import io.millrace.cli.command.ErrorExplanation;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.MissingRights;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.PartitionOption;
 import io.millrace.cli.query.PlaceOption;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.query.TopicViews;
+import io.millrace.client.ClientException;
 import io.millrace.client.offset.TopicPosition;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.DeleteRecords;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.json.Json;
+import io.millrace.model.access.Operation;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DeletedRecords;
-import org.apache.kafka.clients.admin.RecordsToDelete;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -66,8 +64,8 @@ final class TopicDeleteRecords extends AdminCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
-    /// The earliest offset of a partition before and after the deletion.
-    private record StartOffsetChange(int partition, long from, long to) {}
+    @Mixin
+    private final DryRun dryRun = new DryRun();
 
     @Override
     public void validate() throws CommandException {
@@ -83,13 +81,30 @@ final class TopicDeleteRecords extends AdminCommand {
         long count = to.entrySet().stream()
                 .mapToLong(end -> end.getValue() - from.getOrDefault(end.getKey(), 0L))
                 .sum();
+        var offsets = new TreeMap<Integer, Long>();
+        to.forEach((partition, offset) -> offsets.put(partition.partition(), offset));
+        var plan = Plan.of(new DeleteRecords(name, offsets));
+        if (!dryRun.check(this, plan)) return ExitCode.OK;
         if (count > 0) {
             var question =
                     "Delete %s of %s? They are lost permanently.".formatted(CountFormat.format(count, "record"), name);
             confirmation.require(context(), question);
         }
-        delete(admin, from, to);
+        try {
+            plan.runChecked(kafka());
+        } catch (ClientException e) {
+            if (e.is(Errors.POLICY_VIOLATION)) throw compactOnlyError(e);
+            if (!e.is(Errors.INVALID_TOPIC_EXCEPTION)) throw e;
+            throw TopicViews.refusal(
+                    admin, name, "delete them there with: millrace topic delete-records %s --before " + before, e);
+        }
+        printChanges(from, lookup.find(chosen, OffsetLookup.EARLIEST));
         return ExitCode.OK;
+    }
+
+    @Override
+    protected MissingRights missingRights() {
+        return new MissingRights(Operation.DELETE, name);
     }
 
     /// The new start offset of each partition. An explicit offset past the end of a partition is refused: it is
@@ -111,55 +126,25 @@ final class TopicDeleteRecords extends AdminCommand {
         return target;
     }
 
-    private void delete(Admin admin, Map<TopicPartition, Long> from, Map<TopicPartition, Long> to) throws Exception {
-        var requests = new HashMap<TopicPartition, RecordsToDelete>();
-        to.forEach((partition, offset) -> requests.put(partition, RecordsToDelete.beforeOffset(offset)));
-        var results = new TreeMap<TopicPartition, KafkaFuture<DeletedRecords>>(PartitionOffsets.ORDER);
-        results.putAll(admin.deleteRecords(requests).lowWatermarks());
-        var changes = new ArrayList<StartOffsetChange>();
-        CommandException firstFailure = null;
-        for (var result : results.entrySet()) {
-            var partition = result.getKey();
-            try {
-                long startOffset = await(result.getValue()).lowWatermark();
-                changes.add(
-                        new StartOffsetChange(partition.partition(), from.getOrDefault(partition, 0L), startOffset));
-            } catch (PolicyViolationException e) {
-                if (firstFailure == null) firstFailure = compactOnlyError(e);
-            } catch (InvalidTopicException e) {
-                var next = "delete them there with: millrace topic delete-records %s --before " + before;
-                if (firstFailure == null) firstFailure = TopicViews.refusal(admin, name, next, e);
-            } catch (ApiException e) {
-                var message =
-                        "partition " + partition.partition() + " of " + name + ": " + ErrorExplanation.messageOf(e);
-                if (firstFailure == null) firstFailure = new CommandException(ExitCode.FAILED, message, null, e);
-            }
-        }
-        if (firstFailure == null || !changes.isEmpty()) printChanges(changes);
-        if (firstFailure != null) throw firstFailure;
+    /// @param from the earliest offsets before the deletion
+    private void printChanges(Map<TopicPartition, Long> from, Map<TopicPartition, Long> to) {
+        var table = new Table("PARTITION", "FROM", "TO");
+        var documents = new ArrayList<Object>();
+        from.forEach((partition, first) -> {
+            table.addRow(partition.partition(), first, to.get(partition));
+            documents.add(Json.object("partition", partition.partition(), "from", first, "to", to.get(partition)));
+        });
+        if (json) print(Json.object("name", name, "partitions", documents));
+        else print(table);
     }
 
     /// A topic that is only compacted keeps the last record of every key, so brokers refuse DeleteRecords for it.
-    private CommandException compactOnlyError(PolicyViolationException refused) {
+    private CommandException compactOnlyError(ClientException refused) {
         return new CommandException(
                 ExitCode.FAILED,
                 "the records of %s cannot be deleted: its cleanup.policy is compact, without delete".formatted(name),
                 "produce a tombstone for each key to delete (--format json, \"value\":null), or allow deletion with:"
                         + " millrace config set cleanup.policy=compact,delete --topic " + name,
                 refused);
-    }
-
-    private void printChanges(List<StartOffsetChange> changes) {
-        if (json) {
-            var list = changes.stream()
-                    .map(change ->
-                            Json.object("partition", change.partition(), "from", change.from(), "to", change.to()))
-                    .toList();
-            print(Json.object("name", name, "partitions", list));
-            return;
-        }
-        var table = new Table("PARTITION", "FROM", "TO");
-        changes.forEach(change -> table.addRow(change.partition(), change.from(), change.to()));
-        print(table);
     }
 }

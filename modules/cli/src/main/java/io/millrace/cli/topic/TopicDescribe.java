@@ -5,7 +5,6 @@ import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.ReplicaMoves;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.config.Setting;
@@ -70,7 +69,7 @@ final class TopicDescribe extends AdminCommand {
         var earliest = OffsetLookup.findAvailable(kafka(), topic, OffsetLookup.EARLIEST);
         var latest = OffsetLookup.highWatermarks(kafka(), name, earliest.keySet());
         var sizes = PartitionSizes.of(kafka(), List.of(topic));
-        var moves = ReplicaMoves.inProgress(admin, partitions);
+        var moves = ReplicaMove.among(kafka(), partitions);
         var rows = new ArrayList<Row>();
         for (var partition : topic.partitions()) {
             int index = partition.partitionIndex();
@@ -145,7 +144,14 @@ final class TopicDescribe extends AdminCommand {
         print(table);
         if (!moves.isEmpty()) {
             out().println("");
-            print(ReplicaMoves.table(moves));
+            var moving = new Table("PARTITION", "ADDING", "REMOVING", "COPIED");
+            for (var move : moves)
+                moving.addRow(
+                        move.partition().partition(),
+                        TopicQueries.formatIds(move.adding()),
+                        TopicQueries.formatIds(move.removing()),
+                        move.copiedPercent() == null ? null : move.copiedPercent() + "%");
+            print(moving);
         }
         if (!held.isEmpty()) {
             out().println("");

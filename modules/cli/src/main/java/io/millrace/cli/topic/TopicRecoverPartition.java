@@ -4,11 +4,17 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.Confirmation;
+import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
-import io.millrace.cli.query.NodeQueries;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.cluster.ClusterFeatures;
 import io.millrace.client.cluster.NodeState;
+import io.millrace.client.cluster.NodeStatus;
+import io.millrace.client.cluster.RecoverPartitions;
+import io.millrace.client.cluster.ReplicaMove;
+import io.millrace.client.plan.Plan;
+import io.millrace.client.topic.ReplicaSizes;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +30,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,9 +71,7 @@ final class TopicRecoverPartition extends AdminCommand {
     /// @param isComplete whether it is an eligible leader replica (ELR), which has all acknowledged records
     /// @param sizeBytes  on its disk; null if unknown
     private record Replica(
-            NodeQueries.RegisteredNode node,
-            boolean isComplete,
-            @Nullable Long sizeBytes) {
+            NodeStatus node, boolean isComplete, @Nullable Long sizeBytes) {
 
         boolean isUp() {
             return switch (node.state()) {
@@ -77,6 +80,9 @@ final class TopicRecoverPartition extends AdminCommand {
             };
         }
     }
+
+    @Mixin
+    private final DryRun dryRun = new DryRun();
 
     @Override
     public void validate() throws CommandException {
@@ -88,7 +94,7 @@ final class TopicRecoverPartition extends AdminCommand {
 
     @Override
     public int execute(Admin admin) throws Exception {
-        return isAll ? new OfflinePartitions(this, admin).recover(confirmation) : recoverOne(admin);
+        return isAll ? new OfflinePartitions(this, admin).recover(dryRun, confirmation) : recoverOne(admin);
     }
 
     private int recoverOne(Admin admin) throws Exception {
@@ -101,12 +107,19 @@ final class TopicRecoverPartition extends AdminCommand {
                         .formatted(id, state.leader().id()));
             return ExitCode.OK;
         }
-        var replicas = replicas(admin, id, state);
+        var sizes = ReplicaSizes.of(kafka());
+        var replicas = replicas(state, sizes.byNode(id));
         if (!json) printReplicas(replicas);
-        if (replicas.stream().noneMatch(Replica::isUp) || isMoving(admin, id)) {
+        var plan = Plan.of(new RecoverPartitions(List.of(id)));
+        if (!dryRun.check(this, plan)) return ExitCode.OK;
+        if (ClusterFeatures.describe(kafka()).includes(ClusterFeatures.RECOVERY_LEVEL)
+                || replicas.stream().noneMatch(Replica::isUp)
+                || !ReplicaMove.among(kafka(), List.of(id)).isEmpty()) {
             confirmation.require(context(), confirmation(id, replicas));
-            PartitionRecovery.run(admin, List.of(id));
+            plan.runChecked(kafka());
         } else {
+            if (!sizes.isComplete())
+                throw new CommandException(ExitCode.FAILED, "a node does not report its replicas", "try again");
             electLargest(admin, id, state, replicas);
         }
         int leader = Optional.ofNullable(describePartition(admin).leader())
@@ -117,21 +130,13 @@ final class TopicRecoverPartition extends AdminCommand {
         return ExitCode.OK;
     }
 
-    private static boolean isMoving(Admin admin, TopicPartition id) throws Exception {
-        try {
-            return !await(admin.listPartitionReassignments(Set.of(id)).reassignments())
-                    .isEmpty();
-        } catch (UnsupportedVersionException _) {
-            return false; // release 0.1 moves no partitions
-        }
-    }
-
-    /// Uses only Kafka's requests, so the nodes may run any release.
+    /// Uses only Kafka's requests, for clusters whose controller may not know [RecoverPartitions].
     private void electLargest(Admin admin, TopicPartition id, TopicPartitionInfo state, List<Replica> replicas)
             throws Exception {
         var sizes = new HashMap<Integer, Long>();
         for (var replica : replicas)
-            if (replica.sizeBytes() != null) sizes.put(replica.node().id(), replica.sizeBytes());
+            if (replica.isUp() && replica.sizeBytes() != null)
+                sizes.put(replica.node().id(), replica.sizeBytes());
         var order = TopicQueries.nodeIds(state.replicas());
         var electionOrder = largestFirst(order, sizes);
         requireElectable(id, replicas, electionOrder.getFirst());
@@ -197,36 +202,13 @@ final class TopicRecoverPartition extends AdminCommand {
         return topic.partitions().get(partition);
     }
 
-    private static List<Replica> replicas(Admin admin, TopicPartition id, TopicPartitionInfo state) throws Exception {
-        var nodes = NodeQueries.describeAll(admin);
+    private List<Replica> replicas(TopicPartitionInfo state, Map<Integer, Long> sizes) throws Exception {
+        var nodes = NodeStatus.all(kafka());
         var complete = TopicQueries.nodeIds(Optional.ofNullable(state.elr()).orElse(List.of()));
         var replicas = new ArrayList<Replica>();
-        for (var node : state.replicas()) replicas.add(new Replica(NodeQueries.find(nodes, node.id()), false, null));
-        var sizes = sizes(admin, id, replicas.stream().filter(Replica::isUp).toList());
-        return replicas.stream()
-                .map(replica -> new Replica(
-                        replica.node(),
-                        complete.contains(replica.node().id()),
-                        sizes.get(replica.node().id())))
-                .toList();
-    }
-
-    private static Map<Integer, Long> sizes(Admin admin, TopicPartition id, List<Replica> candidates) throws Exception {
-        var sizes = new HashMap<Integer, Long>();
-        var results = admin.describeLogDirs(
-                        candidates.stream().map(replica -> replica.node().id()).toList())
-                .descriptions();
-        for (var result : results.entrySet()) {
-            try {
-                for (var logDir : await(result.getValue()).values()) {
-                    var replica = logDir.replicaInfos().get(id);
-                    if (replica != null && !replica.isFuture()) sizes.put(result.getKey(), replica.size());
-                }
-            } catch (ApiException _) {
-                // Not authorized, or no response: the size is printed as unknown.
-            }
-        }
-        return sizes;
+        for (int node : TopicQueries.nodeIds(state.replicas()))
+            replicas.add(new Replica(NodeStatus.find(nodes, node), complete.contains(node), sizes.get(node)));
+        return replicas;
     }
 
     private void printReplicas(List<Replica> replicas) {

@@ -4,7 +4,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ByteSizeFormat;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.NodeConnections;
 import io.millrace.cli.command.OptionConverter;
 import io.millrace.cli.command.TimestampFormat;
 import io.millrace.client.ClientException;
@@ -70,8 +69,9 @@ final class TopicRestoreCommand extends AdminCommand {
     public int execute(Admin admin) throws Exception {
         var name = Objects.requireNonNullElse(newName, topic);
         var job = new StorageQuery.RestoreTopic(ThreadLocalRandom.current().nextLong(), topic, name, atMs, isUnadopted);
-        try (var nodes = NodeConnections.of(admin)) {
-            var restored = new StorageRequests(nodes).await(job, StorageAnswer.RestoredTopic.class, this::showProgress);
+        try {
+            var restored =
+                    new StorageRequests(kafka()).await(job, StorageAnswer.RestoredTopic.class, this::showProgress);
             if (json) printJson(name, restored);
             else printText(name, restored);
         } catch (ClientException e) {

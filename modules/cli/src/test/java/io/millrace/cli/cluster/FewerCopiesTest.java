@@ -2,42 +2,33 @@ package io.millrace.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.client.cluster.NodeState;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.junit.jupiter.api.Test;
 
 class FewerCopiesTest {
 
-    private static final List<TopicDescription> TOPICS = List.of(
+    private static final List<MetadataResponseTopic> TOPICS = List.of(
             topic("orders", List.of(1, 2, 3), List.of(3, 1, 2)),
             topic("bills", List.of(2, 1), List.of(2, 3)),
             topic("cache", List.of(1)));
 
     @SafeVarargs
-    private static TopicDescription topic(String name, List<Integer>... replicas) {
+    private static MetadataResponseTopic topic(String name, List<Integer>... replicas) {
         var partitions = IntStream.range(0, replicas.length)
-                .mapToObj(i -> {
-                    var nodes = replicas[i].stream().map(FewerCopiesTest::node).toList();
-                    return new TopicPartitionInfo(i, nodes.getFirst(), nodes, nodes);
-                })
+                .mapToObj(i -> new MetadataResponsePartition().setReplicaNodes(replicas[i]))
                 .toList();
-        return new TopicDescription(name, false, partitions);
-    }
-
-    private static Node node(int id) {
-        return new Node(id, "10.0.0." + id, 9092);
+        return new MetadataResponseTopic().setName(name).setPartitions(partitions);
     }
 
     private static String afterRemovalOfNode1(NodeState stateOfNode3) {
         var nodes = Stream.of(NodeState.FENCED, NodeState.UP, stateOfNode3).toList();
         var registered = IntStream.range(0, 3)
-                .mapToObj(i -> new RegisteredNode(node(i + 1), nodes.get(i), ""))
+                .mapToObj(i -> TestNodes.node(i + 1, nodes.get(i), ""))
                 .toList();
         return FewerCopies.afterRemoval(1, registered, TOPICS).toString();
     }

@@ -2,13 +2,15 @@ package io.millrace.cli.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.cli.query.LogDir;
-import io.millrace.cli.query.NodeQueries;
 import io.millrace.client.cluster.NodeState;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.model.LogDirStatus;
 import io.millrace.wire.BuildInfo;
+import io.millrace.wire.LogDirStatusField;
 import java.util.List;
-import org.apache.kafka.common.Node;
+import java.util.Map;
+import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -17,9 +19,12 @@ class NodeTableTest {
     @Test
     void theJsonHasEachLogDirectory() {
         var failed = new LogDirStatus(LogDirStatus.State.FAILED, "the disk of /b has failed");
-        var dirs = List.of(new LogDir("/a", 100, 40, LogDirStatus.WRITABLE), new LogDir("/b", -1, -1, failed));
-        var node = new NodeQueries.RegisteredNode(
-                new Node(1, "localhost", 9092), NodeState.UP, failed.reason(), false, "", dirs, null);
+        var dirs = List.of(
+                new DescribeLogDirsResult().setLogDir("/a").setTotalBytes(100).setUsableBytes(40),
+                new DescribeLogDirsResult().setLogDir("/b"));
+        LogDirStatusField.write(failed, dirs.getLast(), (short) 4);
+        var node = new NodeStatus(new DescribeClusterBroker(), NodeState.UP, dirs, Map.of(), null);
+
         var json = new NodeTable(List.of(node), List.of()).toJson().getFirst();
         assertEquals("up", json.get("state"));
         assertEquals("the disk of /b has failed", json.get("problem"));
@@ -39,8 +44,7 @@ class NodeTableTest {
         assertEquals(List.of("0.3.0, 0123456789", "0.2 or older, null", "null, null"), builds);
     }
 
-    private static NodeQueries.RegisteredNode node(int id, @Nullable BuildInfo build) {
-        return new NodeQueries.RegisteredNode(
-                new Node(id, "localhost", 9092), NodeState.UP, "", false, "", List.of(), build);
+    private static NodeStatus node(int id, @Nullable BuildInfo build) {
+        return new NodeStatus(new DescribeClusterBroker().setBrokerId(id), NodeState.UP, List.of(), Map.of(), build);
     }
 }

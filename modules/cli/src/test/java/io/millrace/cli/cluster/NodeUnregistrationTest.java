@@ -3,14 +3,12 @@ package io.millrace.cli.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.client.cluster.NodeState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -22,7 +20,7 @@ class NodeUnregistrationTest {
     private void remove(NodeState state, Errors... codes) throws Exception {
         responses.addAll(List.of(codes));
         NodeUnregistration.remove(
-                new RegisteredNode(new Node(1, "localhost", 9092), state, ""),
+                TestNodes.node(1, state, ""),
                 () -> {
                     responses.remove().maybeThrow();
                     return null;

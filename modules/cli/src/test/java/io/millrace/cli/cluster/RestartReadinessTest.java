@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.cli.query.NodeQueries.RegisteredNode;
 import io.millrace.client.cluster.NodeState;
+import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.cluster.PartitionHealth;
 import java.util.List;
-import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 
 class RestartReadinessTest {
@@ -38,7 +37,7 @@ class RestartReadinessTest {
     @Test
     void aNodeThatCannotWriteToItsDiskIsNotReady() {
         for (var state : NodeState.values()) {
-            var node = new RegisteredNode(new Node(7, "localhost", 9092), state, "");
+            var node = TestNodes.node(7, state, "");
             boolean isReady = state == NodeState.UP || state == NodeState.DRAINED;
             assertEquals(isReady ? List.of() : List.of(7), RestartReadiness.down(List.of(node)), state.name());
         }
@@ -64,7 +63,7 @@ class RestartReadinessTest {
         assertEquals(0, RestartReadiness.missingVoters(nodes, 3));
     }
 
-    private static RegisteredNode node(int id, String movesTo) {
-        return new RegisteredNode(new Node(id, "localhost", 9092), NodeState.UP, "", false, movesTo, List.of(), null);
+    private static NodeStatus node(int id, String movesTo) {
+        return TestNodes.node(id, NodeState.UP, movesTo);
     }
 }

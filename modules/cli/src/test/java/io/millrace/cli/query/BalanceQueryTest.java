@@ -10,13 +10,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
 
 /// Node 1 has failed, and the cluster does not know it yet.
 class BalanceQueryTest {
 
-    private static final List<Node> NODES = List.of(new Node(1, "localhost", 9092), new Node(2, "localhost", 9192));
+    private static final List<Integer> NODES = List.of(1, 2);
 
     @Test
     void theNextNodeIsAskedIfOneDoesNotRespond() throws Exception {
@@ -34,8 +33,8 @@ class BalanceQueryTest {
                 refused.getMessage());
     }
 
-    private static Optional<BalancePlan> unlessFailed(Node node, Optional<BalancePlan> plan) throws IOException {
-        if (node.id() == 1) throw new IOException("cannot connect to localhost:9092");
+    private static Optional<BalancePlan> unlessFailed(int node, Optional<BalancePlan> plan) throws IOException {
+        if (node == 1) throw new IOException("node 1: cannot connect to localhost:9092");
         return plan;
     }
 
@@ -47,7 +46,7 @@ class BalanceQueryTest {
         assertEquals(
                 plan,
                 BalanceQuery.awaitPlan(
-                        NODES, node -> node.id() == 1 ? Optional.empty() : responses.remove(), Duration.ofMinutes(1)));
+                        NODES, node -> node == 1 ? Optional.empty() : responses.remove(), Duration.ofMinutes(1)));
         assertThrows(CommandException.class, () -> BalanceQuery.awaitPlan(NODES, _ -> Optional.empty(), Duration.ZERO));
     }
 }

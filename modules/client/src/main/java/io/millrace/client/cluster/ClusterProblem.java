@@ -75,12 +75,12 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
     }
 
     private static void addNode(NodeStatus node, List<ClusterProblem> problems) {
-        var disk = node.diskProblem();
+        var disk = node.diskProblems();
         if (!disk.isEmpty()) {
             problems.add(new ClusterProblem(
                     Kind.DISK,
                     "node %d has a disk problem".formatted(node.id()),
-                    "node %d: %s".formatted(node.id(), disk),
+                    "node %d: %s".formatted(node.id(), disk.getFirst()),
                     nextForDisk(node)));
             return;
         }

@@ -1,52 +1,59 @@
 package io.millrace.client.cluster;
 
 import io.millrace.client.Call;
-import io.millrace.client.KafkaSession;
+import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
+import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.TopicNameRules;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
-import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.Errors;
 
 /// The nodes, topics and controller of the cluster, as far as the client may see them.
 ///
 /// @param quorum empty if the client may not see it
 public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> topics, Optional<Quorum> quorum) {
 
+    private static final Duration QUORUM_TIMEOUT = Duration.ofSeconds(10);
+
     /// The metadata quorum.
     ///
     /// @param leader the controller; empty without one
     /// @param voters empty without a controller
-    public record Quorum(Optional<Integer> leader, List<Integer> voters) {}
+    public record Quorum(Optional<Integer> leader, List<Integer> voters) {
+
+        public static final Quorum WITHOUT_LEADER = new Quorum(Optional.empty(), List.of());
+
+        public static Quorum of(PartitionData quorum) {
+            var voters = quorum.currentVoters().stream().map(ReplicaState::replicaId);
+            return new Quorum(
+                    Optional.of(quorum.leaderId()).filter(id -> id >= 0),
+                    voters.sorted().toList());
+        }
+    }
 
     /// Asks the cluster.
-    public static ClusterState of(KafkaSession kafka) throws IOException, InterruptedException {
+    public static ClusterState of(RequestSender kafka) throws IOException, InterruptedException {
         return new ClusterState(NodeStatus.all(kafka), TopicMetadata.all(kafka), quorumOf(kafka));
     }
 
-    private static Optional<Quorum> quorumOf(KafkaSession kafka) throws InterruptedException {
-        var responses =
-                NodeRequests.sendToAll(List.of(kafka.nodeId()), _ -> describeQuorum(kafka, NodeRequests.TIMEOUT));
-        var response = responses.get(kafka.nodeId());
-        if (response != null && response.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code())
-            return Optional.empty();
-        if (response == null || response.errorCode() != Errors.NONE.code())
-            return Optional.of(new Quorum(Optional.empty(), List.of()));
-        var partition = response.topics().getFirst().partitions().getFirst();
-        return Optional.of(new Quorum(
-                Optional.of(partition.leaderId()).filter(leader -> leader >= 0),
-                partition.currentVoters().stream()
-                        .map(ReplicaState::replicaId)
-                        .sorted()
-                        .toList()));
+    private static Optional<Quorum> quorumOf(RequestSender kafka) throws InterruptedException {
+        try {
+            return Optional.of(Quorum.of(describeQuorum(kafka, NodeRequests.TIMEOUT)));
+        } catch (IOException e) {
+            return e instanceof ClientException refused && refused.isMissingRight()
+                    ? Optional.empty()
+                    : Optional.of(Quorum.WITHOUT_LEADER);
+        }
     }
 
     /// The partitions of all topics.
@@ -60,12 +67,28 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
     }
 
     /// What the controller says of the quorum.
-    public static DescribeQuorumResponseData describeQuorum(KafkaSession kafka, Duration timeout)
+    public static PartitionData describeQuorum(RequestSender kafka, Duration timeout)
             throws IOException, InterruptedException {
         var partition = new DescribeQuorumRequestData.PartitionData().setPartitionIndex(0);
         var metadata = new DescribeQuorumRequestData.TopicData()
                 .setTopicName(TopicNameRules.CLUSTER_METADATA)
                 .setPartitions(List.of(partition));
-        return kafka.send(Call.of(new DescribeQuorumRequestData().setTopics(List.of(metadata))), timeout);
+        var request = new DescribeQuorumRequestData().setTopics(List.of(metadata));
+        var response = kafka.send(kafka.nodeId(), Call.of(request), timeout);
+        ClientException.check(response.errorCode(), null, "the metadata quorum");
+        var quorum = response.topics().getFirst().partitions().getFirst();
+        ClientException.check(quorum.errorCode(), null, "the metadata quorum");
+        return quorum;
+    }
+
+    /// The same after waiting for a controller. Empty without a controller, or if the cluster refuses the request.
+    public static Optional<PartitionData> awaitQuorum(RequestSender kafka, Duration timeout)
+            throws InterruptedException {
+        var perNode = timeout.compareTo(QUORUM_TIMEOUT) < 0 ? timeout : QUORUM_TIMEOUT;
+        try {
+            return Optional.of(Retries.within(timeout, () -> describeQuorum(kafka, perNode)));
+        } catch (IOException | UnsupportedVersionException _) {
+            return Optional.empty();
+        }
     }
 }

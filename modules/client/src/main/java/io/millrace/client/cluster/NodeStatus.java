@@ -1,8 +1,10 @@
 package io.millrace.client.cluster;
 
 import io.millrace.client.Call;
-import io.millrace.client.KafkaSession;
+import io.millrace.client.ClientException;
+import io.millrace.client.Failure;
 import io.millrace.client.NodeRequests;
+import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
 import io.millrace.config.ServerSettings;
 import io.millrace.model.LogDirStatus;
@@ -10,17 +12,18 @@ import io.millrace.wire.BuildInfo;
 import io.millrace.wire.BuildInfoField;
 import io.millrace.wire.LogDirStatusField;
 import java.io.IOException;
-import java.util.Comparator;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
+import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBrokerCollection;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopicCollection;
-import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.jspecify.annotations.Nullable;
 
 /// A node of the cluster, as `millrace node list` shows it.
@@ -35,73 +38,67 @@ public record NodeStatus(
         Map<String, String> settings,
         @Nullable BuildInfo build) {
 
-    /// What a node says of itself.
-    private record Response(DescribeLogDirsResponseData logDirs, Map<String, String> settings) {}
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /// All nodes by id.
-    public static List<NodeStatus> all(KafkaSession kafka) throws IOException, InterruptedException {
-        var response = kafka.send(
-                Call.of(new DescribeClusterRequestData().setIncludeFencedBrokers(true)), NodeRequests.TIMEOUT);
-        var nodes = response.brokers().stream()
-                .sorted(Comparator.comparingInt(DescribeClusterBroker::brokerId))
-                .toList();
-        var ids = nodes.stream().map(DescribeClusterBroker::brokerId).toList();
-        var answers =
-                NodeRequests.sendToAll(ids, node -> new Response(logDirsOf(kafka, node), settingsOf(kafka, node)));
-        return nodes.stream()
-                .map(node -> of(node, Optional.ofNullable(answers.get(node.brokerId()))))
-                .toList();
+    /// All nodes by id. Fenced nodes are asked too: they may say that their disk has failed.
+    public static List<NodeStatus> all(RequestSender kafka) throws IOException, InterruptedException {
+        var nodes = registered(kafka);
+        var ids = nodes.stream().map(DescribeClusterBroker::brokerId).sorted().toList();
+        return List.copyOf(
+                NodeRequests.sendToAll(ids, id -> ask(kafka, nodes.find(id))).values());
     }
 
-    private static NodeStatus of(DescribeClusterBroker node, Optional<Response> response) {
-        var state = node.isFenced()
-                ? NodeState.FENCED
-                : response.map(NodeStatus::stateOf).orElse(NodeState.SILENT);
-        if (response.isEmpty()) return new NodeStatus(node, state, List.of(), Map.of(), null);
-        var logDirs = response.get().logDirs();
-        return new NodeStatus(
-                node,
-                state,
-                logDirs.results(),
-                response.get().settings(),
-                BuildInfoField.read(logDirs).orElse(null));
+    /// @throws ClientException if no node has the id
+    public static NodeStatus find(List<NodeStatus> nodes, int id) throws ClientException {
+        for (var node : nodes) if (node.id() == id) return node;
+        throw new ClientException(new Failure.NoSuchNode(
+                Integer.toString(id), nodes.stream().map(NodeStatus::id).toList()));
     }
 
-    private static NodeState stateOf(Response response) {
-        return NodeState.ofRunning(
-                response.logDirs().results().stream()
-                        .map(LogDirStatusField::read)
-                        .toList(),
-                response.settings().getOrDefault(ServerSettings.LEADERSHIP_ALLOWED.name(), ""));
-    }
-
-    /// The disks without the partitions on them.
-    private static DescribeLogDirsResponseData logDirsOf(KafkaSession kafka, int node)
+    private static DescribeClusterBrokerCollection registered(RequestSender kafka)
             throws IOException, InterruptedException {
-        return kafka.send(
-                node,
-                Call.of(new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection())),
-                NodeRequests.TIMEOUT);
+        var request = new DescribeClusterRequestData();
+        try {
+            return kafka.send(Call.of(request.setIncludeFencedBrokers(true)), TIMEOUT)
+                    .brokers();
+        } catch (UnsupportedVersionException _) {
+            return kafka.send(Call.of(request.setIncludeFencedBrokers(false)), TIMEOUT)
+                    .brokers();
+        }
     }
 
-    private static Map<String, String> settingsOf(KafkaSession kafka, int node)
-            throws IOException, InterruptedException {
-        return Setting.ofNode(kafka, node).orElse(List.of()).stream()
-                .filter(setting -> setting.value() != null)
-                .collect(Collectors.toMap(Setting::name, setting -> String.valueOf(setting.value())));
+    private static NodeStatus ask(RequestSender kafka, DescribeClusterBroker node) throws InterruptedException {
+        List<DescribeLogDirsResult> disks = List.of();
+        Map<String, String> settings = Map.of();
+        BuildInfo build = null;
+        boolean isSilent = false;
+        try {
+            var logDirs = kafka.send(node.brokerId(), Call.of(new DescribeLogDirsRequestData()), NodeRequests.TIMEOUT);
+            disks = logDirs.results();
+            build = BuildInfoField.read(logDirs).orElse(null);
+            settings = Setting.values(Setting.ofNode(kafka, node.brokerId()).orElse(List.of()));
+        } catch (IOException | ApiException _) {
+            isSilent = true;
+        }
+        var mayLead = settings.getOrDefault(ServerSettings.LEADERSHIP_ALLOWED.name(), "");
+        // Kafka's brokers report no build either, but lack a setting that all releases of Millrace have
+        if (!settings.isEmpty() && mayLead.isEmpty()) build = null;
+        var state =
+                NodeState.ofRunning(disks.stream().map(LogDirStatusField::read).toList(), mayLead);
+        if (isSilent && state == NodeState.UP) state = NodeState.SILENT;
+        return new NodeStatus(node, node.isFenced() ? NodeState.FENCED : state, disks, settings, build);
     }
 
     public int id() {
         return node.brokerId();
     }
 
-    /// What is wrong with its disk; empty if nothing is, or if that is not known.
-    String diskProblem() {
+    /// What is wrong with its disks; empty if nothing is, or if that is not known.
+    public List<String> diskProblems() {
         return disks.stream()
                 .map(disk -> LogDirStatusField.read(disk).reason())
                 .filter(reason -> !reason.isEmpty())
-                .findFirst()
-                .orElse("");
+                .toList();
     }
 
     /// Whether it runs without one of its log directories, whose disk has failed or is not mounted.
@@ -122,5 +119,40 @@ public record NodeStatus(
     /// Where its replicas move: `any`, or a node id. Empty if they stay, or if that is not known.
     public String movesTo() {
         return settings.getOrDefault(ServerSettings.REPLICAS_MOVE_TO.name(), "");
+    }
+
+    /// Whether it gets new replicas now.
+    public boolean takesReplicas() {
+        return state != NodeState.FENCED
+                && !isCordoned().orElse(false)
+                && movesTo().isEmpty();
+    }
+
+    /// For example `up, emptying`.
+    public String describeState() {
+        if (!movesTo().isEmpty()) return state.format() + ", emptying";
+        return isCordoned().orElse(false) ? state.format() + ", cordoned" : state.format();
+    }
+
+    /// Null if the build is not known.
+    public @Nullable String version() {
+        return build == null ? null : build.version();
+    }
+
+    /// Null if the build is not known, or is of a release that does not report its commit.
+    public @Nullable String commit() {
+        return build == null ? null : build.commit();
+    }
+
+    /// How many of the partitions it leads.
+    public long leads(List<MetadataResponsePartition> partitions) {
+        return partitions.stream().filter(each -> each.leaderId() == id()).count();
+    }
+
+    /// Of how many of the partitions it has a replica.
+    public long holds(List<MetadataResponsePartition> partitions) {
+        return partitions.stream()
+                .filter(each -> each.replicaNodes().contains(id()))
+                .count();
     }
 }

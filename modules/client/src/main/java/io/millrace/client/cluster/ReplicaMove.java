@@ -2,17 +2,21 @@ package io.millrace.client.cluster;
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
-import io.millrace.client.KafkaSession;
+import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
+import io.millrace.client.topic.PartitionOffsets;
 import io.millrace.client.topic.ReplicaSizes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData.ListPartitionReassignmentsTopics;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,11 +35,30 @@ public record ReplicaMove(
     /// The reassignments of all topics.
     ///
     /// @throws ClientException if the client may not describe the cluster
-    public static List<ReplicaMove> all(KafkaSession kafka) throws IOException, InterruptedException {
-        var response = kafka.send(Call.of(new ListPartitionReassignmentsRequestData().setTopics(null)), TIMEOUT);
-        var code = Errors.forCode(response.errorCode());
-        if (code != Errors.NONE)
-            throw ClientException.refused(code, Optional.ofNullable(response.errorMessage()), "the moves");
+    public static List<ReplicaMove> all(RequestSender kafka) throws IOException, InterruptedException {
+        return list(kafka, null);
+    }
+
+    /// The reassignments among these partitions. Waits for a node that restarts.
+    public static List<ReplicaMove> among(RequestSender kafka, Collection<TopicPartition> partitions)
+            throws IOException, InterruptedException {
+        var topics = new ArrayList<ListPartitionReassignmentsTopics>();
+        PartitionOffsets.byTopic(partitions)
+                .forEach((topic, numbers) -> topics.add(new ListPartitionReassignmentsTopics()
+                        .setName(topic)
+                        .setPartitionIndexes(List.copyOf(numbers))));
+        try {
+            return Retries.within(kafka.timeout(), () -> list(kafka, topics));
+        } catch (UnsupportedVersionException _) {
+            return List.of(); // while a node runs a release without reassignments, there are none
+        }
+    }
+
+    private static List<ReplicaMove> list(RequestSender kafka, @Nullable List<ListPartitionReassignmentsTopics> topics)
+            throws IOException, InterruptedException {
+        var response = kafka.send(Call.of(new ListPartitionReassignmentsRequestData().setTopics(topics)), TIMEOUT);
+        if (response.errorCode() == Errors.UNSUPPORTED_VERSION.code()) return List.of();
+        ClientException.check(response.errorCode(), response.errorMessage(), "the moves");
         if (response.topics().isEmpty()) return List.of();
         var sizes = ReplicaSizes.of(kafka);
         var moves = new ArrayList<ReplicaMove>();
@@ -46,6 +69,7 @@ public record ReplicaMove(
                 moves.add(new ReplicaMove(partition, move.addingReplicas(), move.removingReplicas(), percent));
             }
         }
+        moves.sort(Comparator.comparing(ReplicaMove::partition, PartitionOffsets.ORDER));
         return moves;
     }
 

@@ -2,7 +2,6 @@ package io.millrace.client.cluster;
 
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
-import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import java.io.IOException;
@@ -47,7 +46,7 @@ public record TransactionList(List<Transaction> transactions, int omitted, List<
     }
 
     /// Asks all nodes that are not fenced.
-    public static TransactionList of(KafkaSession kafka) throws IOException, InterruptedException {
+    public static TransactionList of(RequestSender kafka) throws IOException, InterruptedException {
         var nodes = NodeRequests.unfencedNodes(kafka);
         var lists = NodeRequests.sendToAll(nodes, node -> ofNode(kafka, node));
         return new TransactionList(

@@ -1,7 +1,7 @@
-/// Asks for the state of the nodes, for settings, moves and transactions, and finds what is wrong with a cluster.
+/// Asks for the state of nodes, moves and transactions, finds what is wrong with a cluster, and plans changes of
+/// nodes, leaders and the feature level.
 ///
-/// [NodeState] and [PartitionHealth] are pure, and the command line uses them too.
-/// Other calls block the thread of their request. Read [ClusterState] first, then [ClusterProblem].
+/// Calls block. Read [ClusterState] first, then [ClusterProblem] and [NodeChanges].
 @NullMarked
 package io.millrace.client.cluster;
 

@@ -1,49 +1,96 @@
 package io.millrace.client.config;
 
+import io.millrace.client.Call;
 import io.millrace.client.ClientException;
+import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
 import io.millrace.client.plan.Step;
-import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Changes settings of a topic, a group or a node: all of them, or none.
 ///
 /// @param changes null resets a setting to its default
-public record ChangeSettings(ConfigResource.Kind kind, String name, Map<String, ? extends @Nullable String> changes)
+public record ChangeSettings(ConfigResource.Type kind, String name, Map<String, ? extends @Nullable String> changes)
         implements Step {
 
     public static ChangeSettings ofTopic(String topic, Map<String, ? extends @Nullable String> changes) {
-        return new ChangeSettings(ConfigResource.Kind.TOPIC, topic, changes);
+        return new ChangeSettings(ConfigResource.Type.TOPIC, topic, changes);
     }
 
     public static ChangeSettings ofGroup(String group, Map<String, ? extends @Nullable String> changes) {
-        return new ChangeSettings(ConfigResource.Kind.GROUP, group, changes);
+        return new ChangeSettings(ConfigResource.Type.GROUP, group, changes);
+    }
+
+    /// Returns settings to their defaults.
+    public static ChangeSettings reset(ConfigResource.Type kind, String name, List<String> settings) {
+        var changes = new LinkedHashMap<String, @Nullable String>();
+        settings.forEach(setting -> changes.put(setting, null));
+        return new ChangeSettings(kind, name, changes);
     }
 
     @Override
     public String description() {
-        var text = new StringJoiner(", ", "change " + subject() + ": ", "");
+        var text = new StringJoiner(", ", "change " + subject(kind, name) + ": ", "");
         changes.forEach((setting, value) -> text.add(value == null ? "reset " + setting : setting + "=" + value));
         return text.toString();
     }
 
     @Override
     public void validate(RequestSender kafka) throws IOException, InterruptedException {
-        var result = Setting.validate(kafka, kind, name, changes);
-        ClientException.check(result.errorCode(), result.errorMessage(), subject());
+        change(kafka, true);
     }
 
     @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
-        var result = Setting.alter(kafka, kind, name, changes);
-        ClientException.check(result.errorCode(), result.errorMessage(), subject());
+        change(kafka, false);
     }
 
-    private String subject() {
-        return (kind == ConfigResource.Kind.BROKER ? "node" : kind.name().toLowerCase(Locale.ROOT)) + " " + name;
+    /// What the cluster answers to the change.
+    public AlterConfigsResourceResponse send(RequestSender kafka, boolean validateOnly)
+            throws IOException, InterruptedException {
+        var resource = new AlterConfigsResource().setResourceType(kind.id()).setResourceName(name);
+        changes.forEach((setting, value) -> resource.configs()
+                .add(new AlterableConfig()
+                        .setName(setting)
+                        .setValue(value)
+                        .setConfigOperation((value == null ? OpType.DELETE : OpType.SET).id())));
+        var request = new IncrementalAlterConfigsRequestData().setValidateOnly(validateOnly);
+        request.resources().add(resource);
+        // a node changes its own settings, unless it is down
+        boolean isRunningNode = kind == ConfigResource.Type.BROKER
+                && !name.isEmpty()
+                && NodeRequests.unfencedNodes(kafka).contains(Integer.valueOf(name));
+        var response = isRunningNode
+                ? kafka.send(Integer.parseInt(name), Call.of(request), kafka.timeout())
+                : kafka.send(Call.of(request));
+        return response.responses().getFirst();
+    }
+
+    /// Nodes are changed during maintenance, so their changes wait for a restart.
+    private void change(RequestSender kafka, boolean validateOnly) throws IOException, InterruptedException {
+        Retries.within(kind == ConfigResource.Type.BROKER ? kafka.timeout() : Duration.ZERO, () -> {
+            var result = send(kafka, validateOnly);
+            ClientException.check(result.errorCode(), result.errorMessage(), subject(kind, name));
+            return result;
+        });
+    }
+
+    static String subject(ConfigResource.Type kind, String name) {
+        if (kind == ConfigResource.Type.BROKER) return name.isEmpty() ? "all nodes" : "node " + name;
+        return kind.name().toLowerCase(Locale.ROOT).replace('_', '-') + " " + name;
     }
 }

@@ -1,11 +1,12 @@
 package io.millrace.client.config;
 
 import io.millrace.client.Call;
+import io.millrace.client.ClientException;
 import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigSource;
-import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -13,20 +14,15 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Gatherers;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResourceCollection;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfigCollection;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +30,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param value  null if it is secret
 /// @param source what it is set for, in the words of `millrace config list`
-public record Setting(String name, @Nullable String value, String source, String documentation) {
+public record Setting(
+        String name,
+        @Nullable String value,
+        String source,
+        String documentation,
+        boolean isReadOnly,
+        boolean isSecret) {
 
     /// The source of a topic's own settings.
     public static final String TOPIC = "topic";
@@ -48,7 +50,7 @@ public record Setting(String name, @Nullable String value, String source, String
     /// The settings of a topic by name; empty if the client may not see them.
     public static Optional<List<Setting>> ofTopic(RequestSender kafka, String topic)
             throws IOException, InterruptedException {
-        return describe(kafka, kafka.nodeId(), ConfigResource.Kind.TOPIC, topic, TIMEOUT);
+        return describe(kafka, kafka.nodeId(), ConfigResource.Type.TOPIC, topic, TIMEOUT);
     }
 
     /// The settings of many topics, by topic. Topics that do not exist, or whose settings the client may not see, are
@@ -66,7 +68,7 @@ public record Setting(String name, @Nullable String value, String source, String
             for (var topic : batch)
                 request.resources()
                         .add(new DescribeConfigsResource()
-                                .setResourceType((byte) ConfigResource.Kind.TOPIC.code())
+                                .setResourceType(ConfigResource.Type.TOPIC.id())
                                 .setResourceName(topic)
                                 .setConfigurationKeys(names));
             for (var result : kafka.send(Call.of(request)).results())
@@ -87,78 +89,64 @@ public record Setting(String name, @Nullable String value, String source, String
     /// The settings of a node; empty if the client may not see them.
     public static Optional<List<Setting>> ofNode(RequestSender kafka, int node)
             throws IOException, InterruptedException {
-        return describe(kafka, node, ConfigResource.Kind.BROKER, Integer.toString(node), NodeRequests.TIMEOUT);
+        return describe(kafka, node, ConfigResource.Type.BROKER, Integer.toString(node), NodeRequests.TIMEOUT);
     }
 
     /// The settings of a topic, a group or the node that is asked; empty if the client may not see them.
-    public static Optional<List<Setting>> of(RequestSender kafka, ConfigResource.Kind kind, String name)
+    public static Optional<List<Setting>> of(RequestSender kafka, ConfigResource.Type kind, String name)
             throws IOException, InterruptedException {
         return describe(kafka, kafka.nodeId(), kind, name, TIMEOUT);
     }
 
-    private static Optional<List<Setting>> describe(
-            RequestSender kafka, int node, ConfigResource.Kind kind, String name, Duration timeout)
+    /// The settings of any resource, by name. Waits for a node that restarts.
+    ///
+    /// @throws ClientException if the client may not see them
+    public static List<Setting> require(RequestSender kafka, ConfigResource resource)
             throws IOException, InterruptedException {
+        boolean isNode = resource.type() == ConfigResource.Type.BROKER && !resource.isDefault();
+        return Retries.within(kafka.timeout(), () -> {
+            int node = isNode ? Integer.parseInt(resource.name()) : kafka.nodeId();
+            return ask(kafka, node, resource.type(), resource.name(), TIMEOUT);
+        });
+    }
+
+    /// The values of a list by name, without secrets.
+    public static Map<String, String> values(List<Setting> settings) {
+        var values = new TreeMap<String, String>();
+        for (var setting : settings) if (setting.value != null) values.put(setting.name, setting.value);
+        return values;
+    }
+
+    private static Optional<List<Setting>> describe(
+            RequestSender kafka, int node, ConfigResource.Type kind, String name, Duration timeout)
+            throws IOException, InterruptedException {
+        try {
+            return Optional.of(ask(kafka, node, kind, name, timeout));
+        } catch (ClientException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static List<Setting> ask(
+            RequestSender kafka, int node, ConfigResource.Type kind, String name, Duration timeout)
+            throws IOException, InterruptedException {
+        var resource = new DescribeConfigsResource().setResourceType(kind.id()).setResourceName(name);
         var request = new DescribeConfigsRequestData()
                 .setIncludeSynonyms(true)
-                .setIncludeDocumentation(kind == ConfigResource.Kind.TOPIC)
-                .setResources(List.of(new DescribeConfigsResource()
-                        .setResourceType((byte) kind.code())
-                        .setResourceName(name)));
+                .setIncludeDocumentation(kind == ConfigResource.Type.TOPIC)
+                .setResources(List.of(resource));
         var result = kafka.send(node, Call.of(request), timeout).results().getFirst();
-        if (result.errorCode() != Errors.NONE.code()) return Optional.empty();
-        return Optional.of(result.configs().stream()
+        ClientException.check(result.errorCode(), result.errorMessage(), ChangeSettings.subject(kind, name));
+        return result.configs().stream()
                 .map(Setting::of)
                 .sorted(Comparator.comparing(Setting::name))
-                .toList());
-    }
-
-    /// Changes settings, all or none of them.
-    ///
-    /// @param config null resets a setting to its default
-    public static AlterConfigsResourceResponse alter(
-            RequestSender kafka, ConfigResource.Kind kind, String name, Map<String, ? extends @Nullable String> config)
-            throws IOException, InterruptedException {
-        return change(kafka, kind, name, config, false);
-    }
-
-    /// What [#alter] would answer. Changes nothing.
-    public static AlterConfigsResourceResponse validate(
-            RequestSender kafka, ConfigResource.Kind kind, String name, Map<String, ? extends @Nullable String> config)
-            throws IOException, InterruptedException {
-        return change(kafka, kind, name, config, true);
-    }
-
-    private static AlterConfigsResourceResponse change(
-            RequestSender kafka,
-            ConfigResource.Kind kind,
-            String name,
-            Map<String, ? extends @Nullable String> config,
-            boolean validateOnly)
-            throws IOException, InterruptedException {
-        var changes = new AlterableConfigCollection();
-        config.forEach((setting, value) -> changes.add(new AlterableConfig()
-                .setName(setting)
-                .setValue(value)
-                .setConfigOperation((value == null ? OpType.DELETE : OpType.SET).id())));
-        var resource = new AlterConfigsResource()
-                .setResourceType((byte) kind.code())
-                .setResourceName(name)
-                .setConfigs(changes);
-        var request = new IncrementalAlterConfigsRequestData()
-                .setValidateOnly(validateOnly)
-                .setResources(
-                        new AlterConfigsResourceCollection(List.of(resource).iterator()));
-        // a node changes only its own settings
-        var response = kind == ConfigResource.Kind.BROKER
-                ? kafka.send(Integer.parseInt(name), Call.of(request), kafka.timeout())
-                : kafka.send(Call.of(request));
-        return response.responses().getFirst();
+                .toList();
     }
 
     private static Setting of(DescribeConfigsResourceResult entry) {
-        var documentation = entry.documentation();
-        return new Setting(entry.name(), entry.value(), sourceOf(entry), documentation == null ? "" : documentation);
+        var documentation = Objects.requireNonNullElse(entry.documentation(), "");
+        return new Setting(
+                entry.name(), entry.value(), sourceOf(entry), documentation, entry.readOnly(), entry.isSensitive());
     }
 
     /// Topic settings that Kafka does not have are listed as read-only defaults, so that nobody copies them to Kafka;

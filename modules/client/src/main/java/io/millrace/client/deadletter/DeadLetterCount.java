@@ -4,11 +4,11 @@ import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
-import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ public record DeadLetterCount(long records, @Nullable Long waiting) {
         for (var topic : topics)
             request.resources()
                     .add(new DescribeConfigsResource()
-                            .setResourceType((byte) ConfigResource.Kind.TOPIC.code())
+                            .setResourceType(ConfigResource.Type.TOPIC.id())
                             .setResourceName(topic)
                             .setConfigurationKeys(List.of(DeadLetterSelection.TOPIC_SETTING)));
         var settings = new TreeMap<String, String>();

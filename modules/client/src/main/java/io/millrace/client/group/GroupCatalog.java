@@ -1,50 +1,48 @@
 package io.millrace.client.group;
 
 import io.millrace.client.Call;
-import io.millrace.client.ClientException;
+import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
 import io.millrace.client.UnansweredException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
-import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.protocol.Errors;
 
-/// Lists the groups of a cluster.
-public final class GroupCatalog {
+/// The groups of a cluster that the user may see.
+///
+/// @param groups      by name
+/// @param silentNodes the nodes whose groups are missing, since they do not respond or still load them
+public record GroupCatalog(Collection<ListedGroup> groups, List<Integer> silentNodes) {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
-
-    private GroupCatalog() {}
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(15);
 
     /// The groups that the user may see, by name. If a node fails, this waits for other nodes to take its groups.
     public static Collection<ListedGroup> read(RequestSender kafka) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        while (true) {
-            boolean isLate = System.nanoTime() - deadlineNs >= 0;
-            try {
-                return askAllNodes(kafka);
-            } catch (UnansweredException | ClientException e) {
-                if (isLate
-                        || (e instanceof ClientException refused
-                                && !refused.failure().isTemporary())) throw e;
-            }
-            Thread.sleep(RETRY_DELAY);
-        }
+        return Retries.within(FAILOVER_TIMEOUT, () -> {
+            var catalog = readAvailable(kafka);
+            if (catalog.silentNodes.isEmpty()) return catalog.groups;
+            throw new UnansweredException("node %d does not list its groups".formatted(catalog.silentNodes.getFirst()));
+        });
     }
 
-    private static Collection<ListedGroup> askAllNodes(RequestSender kafka) throws IOException, InterruptedException {
+    /// Asks every node that is up, once.
+    public static GroupCatalog readAvailable(RequestSender kafka) throws IOException, InterruptedException {
+        var silent = new TreeSet<>(NodeRequests.unfencedNodes(kafka));
+        var responses =
+                NodeRequests.sendToAll(silent, node -> kafka.send(node, Call.of(new ListGroupsRequestData()), TIMEOUT));
         var groups = new TreeMap<String, ListedGroup>();
-        var noTopics = new MetadataRequestData().setTopics(List.of());
-        for (var node : kafka.send(Call.of(noTopics)).brokers()) {
-            var response = kafka.send(node.nodeId(), Call.of(new ListGroupsRequestData()), TIMEOUT);
-            ClientException.check(response.errorCode(), null, "the groups of node " + node.nodeId());
+        responses.forEach((node, response) -> {
+            if (response.errorCode() == Errors.NONE.code()) silent.remove(node);
             for (var group : response.groups()) groups.put(group.groupId(), group);
-        }
-        return groups.values();
+        });
+        return new GroupCatalog(groups.values(), List.copyOf(silent));
     }
 }

@@ -6,11 +6,11 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.config.TopicSettings;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterConfigsResource;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -42,7 +42,7 @@ record ChangeConsumers(String topic, String queue, boolean isAdded) implements S
 
     private void send(RequestSender kafka, boolean validateOnly) throws IOException, InterruptedException {
         var resource = new AlterConfigsResource()
-                .setResourceType((byte) ConfigResource.Kind.TOPIC.code())
+                .setResourceType(ConfigResource.Type.TOPIC.id())
                 .setResourceName(topic);
         resource.configs()
                 .add(new AlterableConfig()

@@ -3,7 +3,7 @@ package io.millrace.client.queue;
 import io.millrace.client.ClientException;
 import io.millrace.client.Failure;
 import io.millrace.client.RequestSender;
-import io.millrace.client.config.Setting;
+import io.millrace.client.config.ChangeSettings;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.GroupSettingRanges;
 import io.millrace.config.GroupSettings;
@@ -67,11 +67,11 @@ final class QueueLimits {
     private static void checkRange(RequestSender kafka, ResourceConfig group, Value value, String what)
             throws IOException, InterruptedException {
         var setting = value.key().name();
-        var response = Setting.validate(
-                kafka,
-                group.kind(),
-                group.name(),
-                Map.of(setting, Long.toString(value.wanted()), GroupSettings.SHARE_BACKOFF.name(), "0"));
+        var response = new ChangeSettings(
+                        group.kind(),
+                        group.name(),
+                        Map.of(setting, Long.toString(value.wanted()), GroupSettings.SHARE_BACKOFF.name(), "0"))
+                .send(kafka, true);
         if (response.errorCode() != Errors.INVALID_CONFIG.code()) return;
         var range = GroupSettingRanges.ALL.stream()
                 .filter(each -> each.setting().equals(setting))

@@ -12,7 +12,6 @@ import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.ConfigKey;
 import io.millrace.config.TopicSettings;
 import io.millrace.config.ViewSettings;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.Arrays;
@@ -20,36 +19,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /// The settings of a group, a topic or a node, as far as the client may see them.
 ///
 /// @param settings by name; empty if the client may not see them, or the topic does not exist
-record ResourceConfig(ConfigResource.Kind kind, String name, Map<String, Setting> settings) {
+record ResourceConfig(ConfigResource.Type kind, String name, Map<String, Setting> settings) {
 
     /// Stands for a topic that a queue does not have.
-    static final ResourceConfig NONE = new ResourceConfig(ConfigResource.Kind.TOPIC, "", Map.of());
+    static final ResourceConfig NONE = new ResourceConfig(ConfigResource.Type.TOPIC, "", Map.of());
 
     static ResourceConfig ofGroup(RequestSender kafka, String group) throws IOException, InterruptedException {
-        return read(kafka, ConfigResource.Kind.GROUP, group);
+        return read(kafka, ConfigResource.Type.GROUP, group);
     }
 
     static ResourceConfig ofTopic(RequestSender kafka, String topic) throws IOException, InterruptedException {
-        return read(kafka, ConfigResource.Kind.TOPIC, topic);
+        return read(kafka, ConfigResource.Type.TOPIC, topic);
     }
 
     /// The settings that a new topic will have of its own.
     static ResourceConfig of(TopicSpec topic) {
         var settings = new TreeMap<String, Setting>();
-        topic.config().forEach((key, value) -> settings.put(key, new Setting(key, value, Setting.TOPIC, "")));
-        return new ResourceConfig(ConfigResource.Kind.TOPIC, topic.name(), settings);
+        topic.config()
+                .forEach((key, value) -> settings.put(key, new Setting(key, value, Setting.TOPIC, "", false, false)));
+        return new ResourceConfig(ConfigResource.Type.TOPIC, topic.name(), settings);
     }
 
     static ResourceConfig ofAnyNode(RequestSender kafka) throws IOException, InterruptedException {
-        return read(kafka, ConfigResource.Kind.BROKER, Integer.toString(kafka.nodeId()));
+        return read(kafka, ConfigResource.Type.BROKER, Integer.toString(kafka.nodeId()));
     }
 
-    private static ResourceConfig read(RequestSender kafka, ConfigResource.Kind kind, String name)
+    private static ResourceConfig read(RequestSender kafka, ConfigResource.Type kind, String name)
             throws IOException, InterruptedException {
         var settings = new TreeMap<String, Setting>();
         for (var setting : Setting.of(kafka, kind, name).orElse(List.of())) settings.put(setting.name(), setting);
@@ -121,7 +122,7 @@ record ResourceConfig(ConfigResource.Kind kind, String name, Map<String, Setting
     /// @throws ClientException if the client may not see the settings
     void requireKnown(RequestSender kafka) throws IOException, InterruptedException {
         if (isKnown()) return;
-        var needed = kind == ConfigResource.Kind.GROUP
+        var needed = kind == ConfigResource.Type.GROUP
                 ? Permission.onGroup(Operation.DESCRIBE_CONFIGS, name)
                 : Permission.onTopic(Operation.DESCRIBE_CONFIGS, name);
         PermissionCheck.require(kafka, List.of(needed));

@@ -3,11 +3,11 @@ package io.millrace.client.topic;
 import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.Step;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,8 +20,6 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// @param before the first offset that each partition keeps
 public record DeleteRecords(String topic, Map<Integer, Long> before) implements Step {
-
-    private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
     @Override
     public String description() {
@@ -36,16 +34,10 @@ public record DeleteRecords(String topic, Map<Integer, Long> before) implements 
 
     @Override
     public void run(RequestSender kafka) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + kafka.timeout().toNanos();
-        while (true) {
-            try {
-                delete(kafka);
-                return;
-            } catch (ClientException e) {
-                if (!e.failure().isTemporary() || System.nanoTime() - deadlineNs >= 0) throw e;
-            }
-            Thread.sleep(RETRY_DELAY);
-        }
+        Retries.within(kafka.timeout(), () -> {
+            delete(kafka);
+            return this;
+        });
     }
 
     private void delete(RequestSender kafka) throws IOException, InterruptedException {

@@ -9,10 +9,14 @@ import io.millrace.model.access.ResourceType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -28,6 +32,15 @@ public final class TopicMetadata {
         return ask(kafka, new MetadataRequestData().setTopics(null)).stream()
                 .sorted(Comparator.comparing(MetadataResponseTopic::name))
                 .toList();
+    }
+
+    /// The partitions of topics, in the order of the topics.
+    public static Map<TopicPartition, MetadataResponsePartition> partitions(List<MetadataResponseTopic> topics) {
+        var partitions = new LinkedHashMap<TopicPartition, MetadataResponsePartition>();
+        for (var topic : topics)
+            for (var each : topic.partitions())
+                partitions.put(new TopicPartition(topic.name(), each.partitionIndex()), each);
+        return partitions;
     }
 
     /// The number of replicas of the first partition.

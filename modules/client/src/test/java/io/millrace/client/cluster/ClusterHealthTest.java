@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.model.LogDirStatus;
 import java.util.Arrays;
 import java.util.List;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.junit.jupiter.api.Test;
 
@@ -38,19 +36,13 @@ final class ClusterHealthTest {
     }
 
     @Test
-    void bothDescriptionsOfPartitionsGiveTheSameCounts() {
-        var first = new Node(1, "first", 9092);
-        var second = new Node(2, "second", 9092);
-        var described = List.of(
-                new TopicPartitionInfo(0, first, List.of(first, second), List.of(first)),
-                new TopicPartitionInfo(1, Node.noNode(), List.of(second), List.of()));
+    void partitionsAreCountedByTheirState() {
         var metadata = List.of(
                 new MetadataResponsePartition()
                         .setLeaderId(1)
                         .setReplicaNodes(List.of(1, 2))
                         .setIsrNodes(List.of(1)),
                 new MetadataResponsePartition().setLeaderId(-1).setReplicaNodes(List.of(2)));
-        assertEquals(new PartitionHealth(2, 1, 2, 1), PartitionHealth.of(described));
-        assertEquals(PartitionHealth.of(described), PartitionHealth.ofMetadata(metadata));
+        assertEquals(new PartitionHealth(2, 1, 2, 1), PartitionHealth.ofMetadata(metadata));
     }
 }

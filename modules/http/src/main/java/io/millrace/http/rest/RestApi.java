@@ -169,10 +169,10 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("POST", "acls", DryRun.PARAMETERS, AclRoutes::create);
         routes.add("DELETE", "acls", AclRoutes.DELETE_PARAMETERS, AclRoutes::delete);
         routes.add("GET", "nodes", none, ClusterRoutes::nodes);
-        routes.add("PATCH", "nodes/{node}", none, ClusterChangeRoutes::changeNode);
+        routes.add("PATCH", "nodes/{node}", DryRun.PARAMETERS, ClusterChangeRoutes::changeNode);
         routes.add("GET", "cluster", none, request -> ClusterRoutes.cluster(request, sessions.hasLogins()));
-        routes.add("PATCH", "cluster", none, ClusterChangeRoutes::changeCluster);
-        routes.add("POST", "partitions/recover", none, PartitionRecoveryRoute::handle);
+        routes.add("PATCH", "cluster", DryRun.PARAMETERS, ClusterChangeRoutes::changeCluster);
+        routes.add("POST", "partitions/recover", DryRun.PARAMETERS, PartitionRecoveryRoute::handle);
         routes.add("GET", "quorum", none, QuorumRoute::describe);
         routes.add("GET", "moves", none, MovesRoute::list);
         routes.add("GET", "quotas", none, QuotasRoute::list);

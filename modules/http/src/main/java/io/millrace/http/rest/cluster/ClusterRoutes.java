@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.jspecify.annotations.Nullable;
@@ -39,23 +38,19 @@ public final class ClusterRoutes {
     }
 
     private static void write(NodeStatus node, List<MetadataResponsePartition> partitions, JsonOutput out) {
-        int id = node.id();
-        var build = node.build();
         out.startObject()
-                .field("id", id)
+                .field("id", node.id())
                 .field("host", node.node().host())
                 .field("port", node.node().port())
                 .field("rack", node.node().rack())
                 .field("state", node.state().format())
-                .field("version", build == null ? null : build.version())
-                .field("commit", build == null ? null : build.commit());
+                .field("version", node.version())
+                .field("commit", node.commit());
         node.isCordoned()
                 .ifPresentOrElse(isCordoned -> out.field("cordoned", isCordoned), () -> out.nullField("cordoned"));
         out.field("moves_to", emptyToNull(node.movesTo()))
-                .field("leaders", count(partitions, partition -> partition.leaderId() == id))
-                .field(
-                        "replicas",
-                        count(partitions, partition -> partition.replicaNodes().contains(id)))
+                .field("leaders", node.leads(partitions))
+                .field("replicas", node.holds(partitions))
                 .startArray("disks");
         for (var disk : node.disks()) write(disk, out);
         out.endArray().endObject();
@@ -118,10 +113,5 @@ public final class ClusterRoutes {
                         .endObject();
             out.endArray().endObject();
         });
-    }
-
-    private static long count(
-            List<MetadataResponsePartition> partitions, Predicate<MetadataResponsePartition> condition) {
-        return partitions.stream().filter(condition).count();
     }
 }

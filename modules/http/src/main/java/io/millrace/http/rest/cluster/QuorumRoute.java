@@ -7,9 +7,7 @@ import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonOutput;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
-import org.apache.kafka.common.protocol.Errors;
 
 /// `GET /api/v1/quorum`: how far each node is in the metadata log, the controller first.
 public final class QuorumRoute {
@@ -19,13 +17,7 @@ public final class QuorumRoute {
     private QuorumRoute() {}
 
     public static RestResponse describe(RestRequest request) throws Problem, IOException, InterruptedException {
-        var kafka = request.kafka();
-        var response = ClusterState.describeQuorum(kafka, TIMEOUT);
-        var code = Errors.forCode(response.errorCode());
-        if (code != Errors.NONE) throw Problem.of(code, Optional.empty(), "the metadata quorum");
-        var quorum = response.topics().getFirst().partitions().getFirst();
-        var partitionCode = Errors.forCode(quorum.errorCode());
-        if (partitionCode != Errors.NONE) throw Problem.of(partitionCode, Optional.empty(), "the metadata quorum");
+        var quorum = ClusterState.describeQuorum(request.kafka(), TIMEOUT);
         long end = quorum.currentVoters().stream()
                 .filter(voter -> voter.replicaId() == quorum.leaderId())
                 .mapToLong(ReplicaState::logEndOffset)

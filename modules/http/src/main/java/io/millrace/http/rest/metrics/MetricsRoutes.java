@@ -2,30 +2,27 @@ package io.millrace.http.rest.metrics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.client.Call;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.NodeRequests;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonText;
 import io.millrace.metadata.image.Node;
+import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Utils;
 
 /// `GET /api/v1/metrics/history` and `GET /api/v1/metrics/topics`: what the nodes have measured. Each node keeps its
 /// own samples, and the one that is asked collects them.
 public final class MetricsRoutes {
 
-    private static final int DESCRIBE_CLUSTER = 1;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_HOURS = 24;
 
     /// The requests between nodes: a letter, for the history with the number of hours.
@@ -52,7 +49,8 @@ public final class MetricsRoutes {
     }
 
     private RestResponse collect(KafkaSession kafka, String request) throws Problem, IOException, InterruptedException {
-        requireDescribe(kafka);
+        // metrics name topics and tell about the whole cluster
+        PermissionCheck.require(kafka, List.of(Permission.onCluster(Operation.DESCRIBE)));
         var active = kafka.image().nodes().stream()
                 .filter(Node::isActive)
                 .map(Node::id)
@@ -113,16 +111,5 @@ public final class MetricsRoutes {
             json.add("{\"topic\":%s,\"bytes_in_per_second\":%d,\"bytes_out_per_second\":%d}"
                     .formatted(JsonText.quote(topic.topic()), topic.bytesIn(), topic.bytesOut()));
         return "\"topics\":[" + String.join(",", json) + "]";
-    }
-
-    /// Metrics name topics and tell about the whole cluster, so they need the right to describe it.
-    private static void requireDescribe(KafkaSession kafka) throws Problem, IOException, InterruptedException {
-        var response = kafka.send(
-                Call.of(new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true))
-                        .withVersion(DESCRIBE_CLUSTER),
-                TIMEOUT);
-        boolean isAllowed =
-                Utils.from32BitField(response.clusterAuthorizedOperations()).contains(AclOperation.DESCRIBE.code());
-        if (!isAllowed) throw Problem.of(Errors.CLUSTER_AUTHORIZATION_FAILED, Optional.empty(), "the metrics");
     }
 }

@@ -15,10 +15,14 @@ public final class DryRun {
     /// Runs the plan, and responds with `result`; in a dry run checks the plan, and responds with its steps.
     public static RestResponse run(RestRequest request, Plan plan, Route result)
             throws Problem, IOException, InterruptedException {
-        boolean isDryRun = request.flag("dry_run", false);
-        plan.check(request.kafka(), isDryRun);
-        if (isDryRun) return RestResponse.ofTree(200, plan.toJson(FieldNames.SNAKE_CASE));
-        plan.runChecked(request.kafka());
+        if (request.flag("dry_run", false)) return respond(request, plan);
+        plan.run(request.kafka());
         return result.handle(request);
+    }
+
+    /// The response to a dry run.
+    public static RestResponse respond(RestRequest request, Plan plan) throws IOException, InterruptedException {
+        plan.check(request.kafka());
+        return RestResponse.ofTree(200, plan.toJson(FieldNames.SNAKE_CASE));
     }
 }

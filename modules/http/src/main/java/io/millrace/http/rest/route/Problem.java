@@ -111,6 +111,7 @@ public final class Problem extends Exception {
             case Failure.Conflict(var detail, var advice) -> of(409, "conflict", detail, advice);
             case Failure.OutOfRange(var detail, var advice) -> of(400, "invalid setting", detail, advice);
             case Failure.NoSuchUser _ -> of(404, "no such user", failure.detail(), "list them with: GET /api/v1/users");
+            case Failure.NoSuchNode _ -> of(404, "no such node", failure.detail(), "GET /api/v1/nodes lists the nodes");
             case Failure.NoSuchSetting _ -> ofError(Errors.INVALID_CONFIG, failure.detail());
             case Failure.Stopping _ -> of(503, "stopping", failure.detail(), "ask another node");
             case Failure.TooManyGaps gaps -> of(409, "conflict", gaps.detail(), gaps.advice());

@@ -1,14 +1,15 @@
-package io.millrace.cli.query;
+package io.millrace.cli.topic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.millrace.client.RequestSender;
 import io.millrace.client.cluster.ReplicaMove;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.junit.jupiter.api.Test;
@@ -29,16 +30,17 @@ class ReplicaMovesTest {
         var orders = new TopicPartition("orders", 0);
         var known = new ReplicaMove(orders, List.of(3), List.of(), 35);
         var unknown = new ReplicaMove(orders, List.of(4), List.of(), null);
-        assertEquals("2 partitions, the slowest copied to 35%", ReplicaMoves.summary(List.of(unknown, known)));
-        assertEquals("1 partition", ReplicaMoves.summary(List.of(unknown)));
+        assertEquals("2 partitions, the slowest copied to 35%", TopicAlter.summary(List.of(unknown, known)));
+        assertEquals("1 partition", TopicAlter.summary(List.of(unknown)));
     }
 
     @Test
     void aClusterThatCannotReassignPartitionsHasNoneInProgress() throws Exception {
-        var older = (Admin)
-                Proxy.newProxyInstance(Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (_, _, _) -> {
+        var older = (RequestSender) Proxy.newProxyInstance(
+                RequestSender.class.getClassLoader(), new Class<?>[] {RequestSender.class}, (_, method, _) -> {
+                    if (method.getName().equals("timeout")) return Duration.ZERO;
                     throw new UnsupportedVersionException("The node does not support LIST_PARTITION_REASSIGNMENTS");
                 });
-        assertEquals(List.of(), ReplicaMoves.inProgress(older, Set.of(new TopicPartition("orders", 0))));
+        assertEquals(List.of(), ReplicaMove.among(older, Set.of(new TopicPartition("orders", 0))));
     }
 }

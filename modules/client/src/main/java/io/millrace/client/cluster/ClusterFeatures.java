@@ -1,10 +1,14 @@
-package io.millrace.cli.query;
+package io.millrace.client.cluster;
 
-import io.millrace.cli.command.AdminCommand;
+import io.millrace.client.Call;
+import io.millrace.client.ClientException;
+import io.millrace.client.RequestSender;
+import io.millrace.metadata.image.ClusterLevel;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
 
 /// The feature levels of a cluster.
 ///
@@ -12,14 +16,14 @@ import org.apache.kafka.clients.admin.Admin;
 /// @param clusterLevels the feature level of Millrace itself; empty if the node runs a release without it
 public record ClusterFeatures(Map<String, Short> levels, Optional<ClusterLevels> clusterLevels) {
 
-    /// The name of the feature whose level rises with an upgrade.
-    public static final String CLUSTER_LEVEL = "millrace.version";
-
     /// The feature level from which on replicas can be moved.
     public static final int REASSIGNMENT_LEVEL = 2;
 
     /// The feature level from which on a cluster can have ACLs, and its nodes enforce them.
     public static final int ACCESS_CONTROL_LEVEL = 3;
+
+    /// The feature level from which on every controller knows [RecoverPartitions].
+    public static final int RECOVERY_LEVEL = 11;
 
     /// @param current   the level of the cluster
     /// @param supported the highest level that the release of the node supports
@@ -30,12 +34,19 @@ public record ClusterFeatures(Map<String, Short> levels, Optional<ClusterLevels>
         }
     }
 
-    public static ClusterFeatures describe(Admin admin) throws Exception {
-        var metadata = AdminCommand.await(admin.describeFeatures().featureMetadata());
+    /// Whether the cluster is known to have this feature level or a higher level.
+    public boolean includes(int level) {
+        return clusterLevels.isPresent() && clusterLevels.get().current() >= level;
+    }
+
+    public static ClusterFeatures describe(RequestSender kafka) throws IOException, InterruptedException {
+        var response =
+                kafka.send(Call.of(new ApiVersionsRequest.Builder().build().data()));
+        ClientException.check(response.errorCode(), null, "the features");
         var levels = new TreeMap<String, Short>();
-        metadata.finalizedFeatures().forEach((name, range) -> levels.put(name, range.maxVersionLevel()));
-        var current = levels.get(CLUSTER_LEVEL);
-        var supported = metadata.supportedFeatures().get(CLUSTER_LEVEL);
+        for (var feature : response.finalizedFeatures()) levels.put(feature.name(), feature.maxVersionLevel());
+        var current = levels.get(ClusterLevel.FEATURE);
+        var supported = response.supportedFeatures().find(ClusterLevel.FEATURE);
         return new ClusterFeatures(
                 levels,
                 current == null || supported == null

@@ -1,0 +1,33 @@
+package io.millrace.client;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/// Repeats requests while nodes restart or leaders change. Only for requests that do no harm if they arrive twice.
+public final class Retries {
+
+    private static final Duration DELAY = Duration.ofMillis(100);
+
+    private Retries() {}
+
+    @FunctionalInterface
+    public interface Attempt<R> {
+        R run() throws IOException, InterruptedException;
+    }
+
+    /// The result of the first attempt that succeeds. Throws a permanent failure at once, and a temporary failure
+    /// after the timeout.
+    public static <R> R within(Duration timeout, Attempt<R> attempt) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            try {
+                return attempt.run();
+            } catch (UnansweredException | ClientException e) {
+                boolean isPermanent = e instanceof ClientException refused
+                        && !refused.failure().isTemporary();
+                if (isPermanent || System.nanoTime() - deadlineNs >= 0) throw e;
+            }
+            Thread.sleep(DELAY);
+        }
+    }
+}
