@@ -7,7 +7,6 @@ import io.millrace.client.security.Acls;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -42,7 +41,7 @@ final class AclAllow extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         return AclCreation.run(this, dryRun, new Acls.Create(acls, false), arguments.removalCommand());
     }
 }

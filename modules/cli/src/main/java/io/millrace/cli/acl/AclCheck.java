@@ -25,7 +25,6 @@ import io.millrace.wire.AccessQuestionField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -78,7 +77,7 @@ final class AclCheck extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var checked = resources;
         if (checked == null) throw new IllegalStateException("the options were not validated");
         var levels = ClusterFeatures.describe(kafka()).clusterLevels();

@@ -7,7 +7,6 @@ import io.millrace.client.security.Acls;
 import io.millrace.json.Json;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourceType;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,7 +31,7 @@ final class AclList extends AdminCommand {
     private @Nullable String group;
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var acls = Acls.read(kafka()).stream().filter(this::isWanted).toList();
         if (json) {
             print(Json.object("acls", acls.stream().map(AclFormat::toJson).toList()));

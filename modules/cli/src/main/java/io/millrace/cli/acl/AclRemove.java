@@ -13,7 +13,6 @@ import io.millrace.model.access.Acl;
 import io.millrace.model.access.Acl.Permission;
 import java.util.HashSet;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -51,7 +50,7 @@ final class AclRemove extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var principal = Acls.principal(arguments.user);
         var found = Acls.read(kafka()).stream()
                 .filter(acl -> arguments.right == null ? acl.principal().equals(principal) : named.contains(acl))

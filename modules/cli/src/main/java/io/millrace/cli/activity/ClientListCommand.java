@@ -12,7 +12,6 @@ import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.ClientReport;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -43,7 +42,7 @@ final class ClientListCommand extends AdminCommand {
     private boolean all;
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var list = ClientList.of(new NodeSurvey(kafka()), ClientQuery.of(user, topic));
         if (!all) list = list.connected();
         if (json) print(list.document(FieldNames.CAMEL_CASE));

@@ -14,7 +14,6 @@ import io.millrace.json.Json;
 import io.millrace.model.access.MissingRight;
 import java.io.IOException;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -41,7 +40,7 @@ public final class Why extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         prepareCodecs();
         var diagnoses = examine(kafka());
         if (json)

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,10 +52,10 @@ public final class Apply extends AdminCommand {
     private final RegistryOptions registry = new RegistryOptions();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var top = read();
         top.allow(LISTS);
-        try (var schemas = top.has("schemas") ? registry.connect(context(), admin) : null) {
+        try (var schemas = top.has("schemas") ? registry.connect(context(), admin()) : null) {
             // Only schemas can be refused because of earlier steps, so they are first. Limits come before permissions,
             // and
             // permissions before passwords.
@@ -66,7 +65,7 @@ public final class Apply extends AdminCommand {
                     new QuotaSection(top),
                     new TopicSection(top),
                     new AclSection(top),
-                    new UserSection(top, context().environment(), new PasswordCheck(admin))));
+                    new UserSection(top, context().environment(), new PasswordCheck(admin()))));
             apply(sections);
         }
         return ExitCode.OK;

@@ -40,11 +40,11 @@ public final class Export extends AdminCommand {
 
     /// Prints nothing unless all lists are complete: `apply --prune` would delete what is missing.
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var tree = new LinkedHashMap<String, Object>();
         for (var list : lists) {
             try {
-                tree.put(list, entries(list, admin));
+                tree.put(list, entries(list, admin()));
             } finally {
                 if (!tree.containsKey(list))
                     note("the %s cannot be exported; --only selects other lists".formatted(list));

@@ -51,13 +51,13 @@ final class ClusterBalance extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         if (action.on || action.off)
             new ChangeSettings(ConfigResource.Type.BROKER, "", Map.of(SETTING, Boolean.toString(action.on)))
                     .run(kafka());
         var plan = BalanceQuery.plan(kafka(), new PlanRequest.Balance());
-        if (action.now && !plan.moves().isEmpty()) start(admin, plan);
-        int moving = await(admin.listPartitionReassignments().reassignments()).size();
+        if (action.now && !plan.moves().isEmpty()) start(admin(), plan);
+        int moving = await(admin().listPartitionReassignments().reassignments()).size();
         // the node that responded may not know the new setting yet
         boolean isOn = (action.off || action.on) ? action.on : plan.isOn();
         if (json) print(toJson(plan, isOn, moving));

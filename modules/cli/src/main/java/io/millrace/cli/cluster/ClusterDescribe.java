@@ -12,7 +12,6 @@ import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -32,8 +31,8 @@ import picocli.CommandLine.Command;
 final class ClusterDescribe extends AdminCommand {
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var id = await(admin.describeCluster().clusterId());
+    public int execute() throws Exception {
+        var id = await(admin().describeCluster().clusterId());
         var registered = NodeStatus.all(kafka());
         var quorum = ClusterState.awaitQuorum(kafka(), ClusterQuorum.SHORT_TIMEOUT)
                 .map(ClusterState.Quorum::of)

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,7 @@ final class ClusterQuorum extends AdminCommand {
             @Nullable Long lastContactMs) {}
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var quorum = ClusterState.awaitQuorum(kafka(), connectionOptions.timeout())
                 .orElseThrow(() -> new CommandException(
                         ExitCode.FAILED,

@@ -13,7 +13,6 @@ import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
@@ -65,7 +64,7 @@ final class ClusterUpgrade extends AdminCommand {
     private boolean dryRun;
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var levels = ClusterFeatures.describe(kafka()).clusterLevels();
         if (isOlderRelease(levels))
             throw new CommandException(

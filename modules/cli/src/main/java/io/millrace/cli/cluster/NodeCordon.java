@@ -7,7 +7,6 @@ import io.millrace.client.cluster.NodeChanges;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,7 +29,7 @@ final class NodeCordon extends AdminCommand {
     private boolean isDryRun;
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var nodes = NodeStatus.all(kafka());
         var node = NodeStatus.find(nodes, id);
         if (isDryRun) return printDryRun(nodes);

@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import picocli.CommandLine.Command;
@@ -63,7 +62,7 @@ final class NodeDrain extends AdminCommand {
     record LedPartition(TopicPartition partition, boolean isOnlyReplica, boolean isOnlyInSync) {}
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var nodes = NodeStatus.all(kafka());
         var node = NodeStatus.find(nodes, id);
         if (undo) return undoDrain(node);

@@ -6,7 +6,6 @@ import io.millrace.client.cluster.ClusterState;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 
 /// `millrace node list`: lists the nodes with their state and their numbers of partitions.
@@ -30,7 +29,7 @@ import picocli.CommandLine.Command;
 final class NodeList extends AdminCommand {
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var nodes = new NodeTable(NodeStatus.all(kafka()), ClusterState.partitionsOf(TopicMetadata.all(kafka())));
         if (json) print(Json.object("nodes", nodes.toJson()));
         else print(nodes.toTable());

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -67,9 +66,9 @@ final class NodePreStop extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var reason = reasonToStay();
-        if (reason.isEmpty()) removeNode(admin);
+        if (reason.isEmpty()) removeNode();
         else if (json) print(Json.object("pod", podName(), "removed", null));
         else out().println("the node stays in the cluster: " + reason);
         return ExitCode.OK;
@@ -88,14 +87,14 @@ final class NodePreStop extends AdminCommand {
         }
     }
 
-    private void removeNode(Admin admin) throws Exception {
+    private void removeNode() throws Exception {
         int id = NodeDataDir.read(data).nodeId();
         note("the StatefulSet was scaled down: removing node " + id);
         var node = NodeStatus.find(NodeStatus.all(kafka()), id);
         var emptying = new NodeEmptying(this, node, EmptyNode.ANY_NODE_OR_NONE);
         awaitPossible(emptying);
         emptying.run();
-        NodeUnregistration.remove(this, admin, node);
+        NodeUnregistration.remove(this, admin(), node);
         markRemoved();
         if (json) print(Json.object("pod", podName(), "removed", id));
         else out().println("removed node " + id);

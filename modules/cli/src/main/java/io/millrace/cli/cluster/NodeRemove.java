@@ -11,7 +11,6 @@ import io.millrace.model.balance.BalancePlan;
 import io.millrace.model.balance.PlanRequest.EmptyNode;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,7 +46,7 @@ final class NodeRemove extends AdminCommand {
     private final RemovalOptions options = new RemovalOptions();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var nodes = NodeStatus.all(kafka());
         var node = NodeStatus.find(nodes, id);
         boolean isStopped = node.state() == NodeState.FENCED;
@@ -68,7 +67,7 @@ final class NodeRemove extends AdminCommand {
                 context(), "Remove node %d? It cannot rejoin with its current data.".formatted(id));
         if (!isStopped) emptying.run();
         try {
-            NodeUnregistration.remove(this, admin, node);
+            NodeUnregistration.remove(this, admin(), node);
         } catch (InvalidRequestException refusal) {
             if (isStopped && emptying.canMoveReplicas()) {
                 var plan = emptying.plan();

@@ -6,7 +6,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -40,7 +39,7 @@ final class NodeReplace extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var nodes = NodeStatus.all(kafka());
         var node = NodeStatus.find(nodes, old);
         var target = NodeStatus.find(nodes, successor);
@@ -63,7 +62,7 @@ final class NodeReplace extends AdminCommand {
             emptying.requirePossible(plan);
         }
         emptying.run();
-        NodeUnregistration.remove(this, admin, node);
+        NodeUnregistration.remove(this, admin(), node);
         if (json) print(Json.object("removed", old, "replacedBy", successor));
         else out().println("replaced node %d by node %d".formatted(old, successor));
         return ExitCode.OK;

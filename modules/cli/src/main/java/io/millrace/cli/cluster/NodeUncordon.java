@@ -6,7 +6,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.client.cluster.NodeChanges;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -30,7 +29,7 @@ final class NodeUncordon extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var node = NodeStatus.find(NodeStatus.all(kafka()), id);
         if (!dryRun.run(this, NodeChanges.uncordon(node))) return ExitCode.OK;
         if (json) print(Json.object("node", id, "cordoned", false));

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Base class of commands that use the Admin API of a cluster: opens the client, and closes it at the end.
+/// Base class of commands that administer a cluster: opens the client, and closes it at the end.
 public abstract class AdminCommand extends CliCommand {
 
     @Mixin
@@ -26,20 +26,25 @@ public abstract class AdminCommand extends CliCommand {
         validate();
         try (var admin = connectionOptions.admin(context())) {
             openAdmin = admin;
-            return execute(admin);
+            return execute();
         }
     }
 
     /// Sends the requests of the module `client`, during [#execute].
     public final RequestSender kafka() throws Exception {
-        return ClusterAdmin.kafka(Objects.requireNonNull(openAdmin));
+        return ClusterAdmin.kafka(admin());
+    }
+
+    /// Kafka's Admin client, during [#execute]. Only for what the module `client` cannot do.
+    public final Admin admin() {
+        return Objects.requireNonNull(openAdmin);
     }
 
     /// Validates the options before a connection is made.
     public void validate() throws CommandException {}
 
     /// Does the work of the command, and returns one of [ExitCode].
-    public abstract int execute(Admin admin) throws Exception;
+    public abstract int execute() throws Exception;
 
     @Override
     public final CommandException explain(Exception thrown) {

@@ -5,7 +5,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.ConfigTarget;
 import io.millrace.client.config.Setting;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -28,8 +27,8 @@ final class ConfigGet extends AdminCommand {
     private ConfigTarget target = new ConfigTarget();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var resource = target.resolve(admin);
+    public int execute() throws Exception {
+        var resource = target.resolve(admin());
         var entry = Setting.require(kafka(), resource).stream()
                 .filter(candidate -> candidate.name().equals(key))
                 .findFirst()

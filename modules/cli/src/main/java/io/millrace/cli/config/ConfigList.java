@@ -6,7 +6,6 @@ import io.millrace.cli.command.Table;
 import io.millrace.cli.query.ConfigTarget;
 import io.millrace.client.config.Setting;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -30,8 +29,8 @@ final class ConfigList extends AdminCommand {
     private boolean all;
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var resource = target.resolve(admin);
+    public int execute() throws Exception {
+        var resource = target.resolve(admin());
         var entries = Setting.require(kafka(), resource).stream()
                 .filter(entry -> all || !entry.source().equals("default"))
                 .toList();

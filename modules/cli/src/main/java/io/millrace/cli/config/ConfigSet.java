@@ -11,7 +11,6 @@ import io.millrace.config.DeadLetterSettings;
 import io.millrace.json.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -39,8 +38,8 @@ final class ConfigSet extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var resource = target.resolve(admin);
+    public int execute() throws Exception {
+        var resource = target.resolve(admin());
         if (!dryRun.run(this, Plan.of(new ChangeSettings(resource.type(), resource.name(), settings))))
             return ExitCode.OK;
         if (json) {
@@ -50,7 +49,8 @@ final class ConfigSet extends AdminCommand {
         }
         var minInSync = settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS);
         if (minInSync != null && resource.type() == ConfigResource.Type.TOPIC) {
-            MinInSyncReplicasWarning.warning(admin, resource.name(), minInSync).ifPresent(this::note);
+            MinInSyncReplicasWarning.warning(admin(), resource.name(), minInSync)
+                    .ifPresent(this::note);
         }
         var deadLetters = settings.get(DeadLetterSettings.TOPIC.name());
         if (deadLetters != null && resource.type() == ConfigResource.Type.GROUP)

@@ -9,7 +9,6 @@ import io.millrace.client.plan.Plan;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,8 +35,8 @@ final class ConfigUnset extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var resource = target.resolve(admin);
+    public int execute() throws Exception {
+        var resource = target.resolve(admin());
         ConfigTarget.requireKnown(kafka(), resource, keys);
         if (!dryRun.run(this, Plan.of(ChangeSettings.reset(resource.type(), resource.name(), keys))))
             return ExitCode.OK;

@@ -5,7 +5,6 @@ import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.deadletter.DeadLetterScan;
 import io.millrace.client.topic.TopicMetadata;
 import java.time.Duration;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Base class of the commands that read a dead-letter topic.
@@ -15,12 +14,12 @@ abstract class DlqCommand extends AdminCommand {
     private static final Duration UNLIMITED = Duration.ofDays(365);
 
     /// @throws CommandException if the topic does not exist
-    DeadLetterScan scan(Admin admin, String topic) throws Exception {
+    DeadLetterScan scan(String topic) throws Exception {
         prepareCodecs();
         if (TopicMetadata.find(kafka(), topic, false).errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code())
             throw TopicQueries.notFound(
                     topic,
-                    TopicQueries.topicNames(admin),
+                    TopicQueries.topicNames(admin()),
                     "that of a share group is created with its first dead letter; list them with: millrace dlq list");
         var limits = new DeadLetterScan.Limits(UNLIMITED, connectionOptions.timeout());
         return new DeadLetterScan(kafka(), TopicMetadata.require(kafka(), topic), limits);

@@ -9,7 +9,6 @@ import io.millrace.client.deadletter.DeadLetterCount;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,9 +51,9 @@ final class DlqList extends DlqCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         if (topic == null) listTopics();
-        else listRecords(admin, topic);
+        else listRecords(topic);
         return ExitCode.OK;
     }
 
@@ -78,8 +77,8 @@ final class DlqList extends DlqCommand {
         print(table);
     }
 
-    private void listRecords(Admin admin, String name) throws Exception {
-        var listing = scan(admin, name).list(filter.selection()::selects, max, Long.MAX_VALUE);
+    private void listRecords(String name) throws Exception {
+        var listing = scan(name).list(filter.selection()::selects, max, Long.MAX_VALUE);
         knowsStates = listing.knowsStates();
         if (!knowsStates) note("you may not see which records were sent back");
         boolean hasMore = listing.hasMore();

@@ -5,7 +5,6 @@ import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,8 +47,8 @@ final class DlqPurge extends DlqCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var purge = scan(admin, topic).purge(isRedrivenOnly, beforeMs);
+    public int execute() throws Exception {
+        var purge = scan(topic).purge(isRedrivenOnly, beforeMs);
         purge.plan().check(kafka());
         long count = purge.count();
         if (count > 0 && !isDryRun) {

@@ -8,7 +8,6 @@ import io.millrace.client.deadletter.RedriveOptions;
 import io.millrace.client.deadletter.RedriveOptions.Destination;
 import io.millrace.json.Json;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,9 +78,9 @@ final class DlqRedrive extends DlqCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var options = new RedriveOptions(filter.selection(), destination, max, trustsHeaders, isDryRun);
-        var result = scan(admin, topic).redrive(options);
+        var result = scan(topic).redrive(options);
         if (json) printJson(result);
         else printText(result);
         return result.failed() == 0 ? ExitCode.OK : ExitCode.FAILED;

@@ -9,7 +9,6 @@ import io.millrace.client.deadletter.DeadLetter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.utils.Utils;
@@ -47,11 +46,10 @@ final class DlqShow extends DlqCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
 
         var normalized = place.replaceAll("\\b0+(?=\\d)", "");
-        var listing =
-                scan(admin, topic).list(letter -> DeadLetterText.place(letter).equals(normalized), 1, Long.MAX_VALUE);
+        var listing = scan(topic).list(letter -> DeadLetterText.place(letter).equals(normalized), 1, Long.MAX_VALUE);
         knowsState = listing.knowsStates();
         var found = listing.letters();
         if (found.isEmpty())

@@ -13,7 +13,6 @@ import io.millrace.client.plan.Plan;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -39,7 +38,7 @@ final class GroupDelete extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         if (dryRun.isSet()) {
             dryRun.check(this, Plan.of(names.stream().map(DeleteGroup::new).toList()));
             return ExitCode.OK;
@@ -55,7 +54,7 @@ final class GroupDelete extends AdminCommand {
                 var plan = Plan.of(new DeleteGroup(name));
                 plan.check(kafka());
                 var offsets = GroupOffsets.read(kafka(), name);
-                OffsetBackups.saveThenRun(admin, this, offsets, offsets.deletions(_ -> true), plan);
+                OffsetBackups.saveThenRun(admin(), this, offsets, offsets.deletions(_ -> true), plan);
                 deleted.add(name);
             } catch (ClientException | CommandException e) {
                 if (firstFailure == null)

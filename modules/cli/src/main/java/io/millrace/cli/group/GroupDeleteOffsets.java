@@ -9,7 +9,6 @@ import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.offset.OffsetMove;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +39,7 @@ final class GroupDeleteOffsets extends SingleGroupCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    void executeOnGroup(Admin admin) throws Exception {
+    void executeOnGroup() throws Exception {
         var offsets = GroupOffsets.read(
                 kafka(), group, GroupDescription.of(kafka(), group).isShared());
         var deletions = offsets.deletions(this::isSelected);
@@ -55,7 +54,7 @@ final class GroupDeleteOffsets extends SingleGroupCommand {
                 deletions.stream().map(OffsetMove::partition).toList());
         confirmation.require(
                 context(), "Delete the committed offsets of group %s in %s?".formatted(group, deletedFrom));
-        var backup = OffsetBackups.saveThenRun(admin, this, offsets, deletions, plan);
+        var backup = OffsetBackups.saveThenRun(admin(), this, offsets, deletions, plan);
         if (json) {
             print(Json.object(
                     "group", group,

@@ -11,7 +11,6 @@ import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueStall;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,7 +35,7 @@ import picocli.CommandLine.Command;
 final class GroupDescribe extends SingleGroupCommand {
 
     @Override
-    void executeOnGroup(Admin admin) throws Exception {
+    void executeOnGroup() throws Exception {
         var description = GroupDescription.of(kafka(), group);
         var offsets = GroupOffsets.read(kafka(), group, description.isShared());
         var lags = GroupLag.read(kafka(), offsets, description.members(), _ -> true);

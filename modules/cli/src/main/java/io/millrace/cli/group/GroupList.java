@@ -19,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.internals.Topic;
@@ -55,7 +54,7 @@ final class GroupList extends AdminCommand {
     private Set<GroupType> types = new LinkedHashSet<>();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var groups = GroupCatalog.read(kafka()).stream()
                 .filter(group -> states.isEmpty() || states.contains(GroupState.parse(group.groupState())))
                 .filter(group -> types.isEmpty() || types.contains(GroupType.parse(type(group))))

@@ -15,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,7 +55,7 @@ final class GroupRemoveMembers extends SingleGroupCommand {
     }
 
     @Override
-    void executeOnGroup(Admin admin) throws Exception {
+    void executeOnGroup() throws Exception {
         var description = GroupDescription.of(kafka(), group);
         if (description.isShared()) {
             throw new CommandException(

@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
@@ -102,16 +101,16 @@ final class GroupResetOffsets extends SingleGroupCommand {
     }
 
     @Override
-    void executeOnGroup(Admin admin) throws Exception {
+    void executeOnGroup() throws Exception {
         var existingType = typeWithoutMembers();
-        var backups = OffsetBackups.of(admin, context(), group);
+        var backups = OffsetBackups.of(admin(), context(), group);
         var saved = savedOffsets(backups);
         var target = resetTarget(saved);
         // A group that does not exist yet becomes a share group if the saved offsets are from a share group.
         var type = existingType.orElse(saved == null ? GroupType.CLASSIC : saved.type());
         var offsets = GroupOffsets.read(kafka(), group, type == GroupType.SHARE);
-        var moves = offsets.movesTo(
-                target, selectPartitions(admin, target, offsets.committed()), new PartitionOffsets(kafka()));
+        var moves =
+                offsets.movesTo(target, selectPartitions(target, offsets.committed()), new PartitionOffsets(kafka()));
         if (moves.isEmpty()) {
             throw new CommandException(
                     ExitCode.FAILED,
@@ -120,7 +119,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
         }
         var plan = offsets.plan(moves);
         if ((execute || dryRun.isSet()) && !dryRun.check(this, plan)) return;
-        var backup = execute ? OffsetBackups.saveThenRun(admin, this, offsets, moves, plan) : null;
+        var backup = execute ? OffsetBackups.saveThenRun(admin(), this, offsets, moves, plan) : null;
         printMoves(moves, target.meaning(IsolationLevel.READ_UNCOMMITTED), backup);
     }
 
@@ -163,8 +162,8 @@ final class GroupResetOffsets extends SingleGroupCommand {
     }
 
     /// The partitions of the topics in the options; without any, all partitions with committed offsets.
-    private Set<TopicPartition> selectPartitions(
-            Admin admin, ResetTarget target, Map<TopicPartition, OffsetAndMetadata> committed) throws Exception {
+    private Set<TopicPartition> selectPartitions(ResetTarget target, Map<TopicPartition, OffsetAndMetadata> committed)
+            throws Exception {
         var known = target instanceof ResetTarget.Restore(var saved) ? saved.keySet() : committed.keySet();
         var chosen = new TreeSet<>(PartitionOffsets.ORDER);
         if (topics.isEmpty()) {
@@ -174,7 +173,7 @@ final class GroupResetOffsets extends SingleGroupCommand {
                         .values()) for (int index : led) chosen.add(new TopicPartition(topic.getKey(), index));
         }
         for (var topic : topics)
-            chosen.addAll(TopicQueries.partitions(TopicQueries.describe(admin, topic), selection.partitions()));
+            chosen.addAll(TopicQueries.partitions(TopicQueries.describe(admin(), topic), selection.partitions()));
         if (target instanceof ResetTarget.Restore) chosen.retainAll(known);
         if (chosen.isEmpty()) {
             throw new CommandException(

@@ -5,7 +5,6 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.client.ClientException;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Parameters;
@@ -17,16 +16,16 @@ abstract class SingleGroupCommand extends AdminCommand {
     String group = "";
 
     @Override
-    public final int execute(Admin admin) throws Exception {
+    public final int execute() throws Exception {
         try {
-            executeOnGroup(admin);
+            executeOnGroup();
             return ExitCode.OK;
         } catch (ClientException e) {
             throw explain(group, e);
         }
     }
 
-    abstract void executeOnGroup(Admin admin) throws Exception;
+    abstract void executeOnGroup() throws Exception;
 
     static Exception explain(String group, ClientException e) {
         if (e.is(Errors.GROUP_ID_NOT_FOUND))

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /// Base class of the commands about links.
@@ -33,7 +32,7 @@ abstract class LinkCommand extends AdminCommand {
     private @Nullable List<Difference> differences;
 
     @Override
-    public final int execute(Admin admin) throws Exception {
+    public final int execute() throws Exception {
         return execute(new LinkRequests(kafka()));
     }
 

@@ -5,7 +5,6 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
 import io.millrace.client.queue.QueueDocuments;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Parameters;
 
 /// Base class of the commands for one queue.
@@ -15,7 +14,7 @@ abstract class QueueCommand extends AdminCommand {
     String name = "";
 
     @Override
-    public final int execute(Admin admin) throws Exception {
+    public final int execute() throws Exception {
         if (name.isEmpty()) throw CommandException.usage("the name of the queue is empty");
         return execute(kafka());
     }

@@ -8,7 +8,6 @@ import io.millrace.cli.command.Table;
 import io.millrace.client.queue.QueueDescription;
 import io.millrace.client.queue.QueueQueries;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 
 /// `millrace queue list`: shows all share groups with their records by state.
@@ -24,7 +23,7 @@ import picocli.CommandLine.Command;
 final class QueueList extends AdminCommand {
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var listing = new QueueQueries(kafka()).list();
         long nowMs = System.currentTimeMillis();
         var queues = listing.queues();

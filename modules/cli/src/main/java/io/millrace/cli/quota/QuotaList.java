@@ -10,7 +10,6 @@ import io.millrace.client.security.Quotas;
 import io.millrace.client.topic.ReplicaSizes;
 import io.millrace.json.Json;
 import java.util.ArrayList;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 
@@ -33,7 +32,7 @@ final class QuotaList extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var quotas = Quotas.read(kafka(), target.entity());
         var sizes = ReplicaSizes.ofPrefixes(kafka(), quotas.prefixes());
         boolean hasUse = !quotas.prefixes().isEmpty();

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeSet;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -41,7 +40,7 @@ final class QuotaRemove extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var existing = new TreeSet<String>();
         Quotas.read(kafka(), target.entity()).limits().forEach((entity, limits) -> {
             if (entity.names().size() == target.entity().names().size()) existing.addAll(limits.keySet());

@@ -11,7 +11,6 @@ import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -58,7 +57,7 @@ final class QuotaSet extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         try {
             if (!dryRun.run(this, Plan.of(new Quotas.Change(target.entity(), limits)))) return ExitCode.OK;
         } catch (ClientException e) {

@@ -22,7 +22,6 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -97,11 +96,11 @@ final class RabbitCompare extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         long nowMs = System.currentTimeMillis();
         var window = new Window(last == null ? 0 : nowMs - last.toMillis(), nowMs - margin.toMillis());
-        var expectedPartitions = TopicQueries.partitions(TopicQueries.describe(admin, expected), Set.of());
-        var actualPartitions = TopicQueries.partitions(TopicQueries.describe(admin, actual), Set.of());
+        var expectedPartitions = TopicQueries.partitions(TopicQueries.describe(admin(), expected), Set.of());
+        var actualPartitions = TopicQueries.partitions(TopicQueries.describe(admin(), actual), Set.of());
         try (var comparison = new Comparison(Comparison.MAX_IDENTITIES);
                 var consumer = openConsumer()) {
             consumer.assign(expectedPartitions);

@@ -14,7 +14,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -79,7 +78,7 @@ final class RabbitImport extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var lines = new ArrayList<ReportLine>();
         new ImportRun(kafka(), partitions, isDryRun, line -> {
                     lines.add(line);

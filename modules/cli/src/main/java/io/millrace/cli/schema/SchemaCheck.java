@@ -4,7 +4,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -19,8 +18,8 @@ final class SchemaCheck extends AdminCommand {
     private final NewSchema schema = new NewSchema();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var response = schema.post("/compatibility/subjects/%s/versions?verbose=true", context(), admin);
+    public int execute() throws Exception {
+        var response = schema.post("/compatibility/subjects/%s/versions?verbose=true", context(), admin());
         var result = response instanceof Map<?, ?> map ? map : Map.of();
         boolean isCompatible = Boolean.TRUE.equals(result.get("is_compatible"));
         if (json) {

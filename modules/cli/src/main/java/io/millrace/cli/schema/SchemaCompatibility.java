@@ -5,7 +5,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.json.Json;
 import java.util.Locale;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,9 +36,9 @@ final class SchemaCompatibility extends AdminCommand {
     private final RegistryOptions registry = new RegistryOptions();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var path = subject == null ? "/config" : "/config/" + RegistryConnection.encode(subject);
-        try (var connection = registry.connect(context(), admin)) {
+        try (var connection = registry.connect(context(), admin())) {
             if (level != null)
                 connection.send("PUT", path, Json.object("compatibility", level.toUpperCase(Locale.ROOT)));
             var config = connection.get(path + "?defaultToGlobal=true");

@@ -6,7 +6,6 @@ import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.json.Json;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,12 +40,12 @@ final class SchemaDelete extends AdminCommand {
     private final RegistryOptions registry = new RegistryOptions();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var what = version == null ? subject : "version %d of %s".formatted(version, subject);
         if (permanent)
             confirmation.require(context(), "Delete %s for good? Its records cannot be read any more.".formatted(what));
         var path = "/subjects/" + RegistryConnection.encode(subject) + (version == null ? "" : "/versions/" + version);
-        try (var connection = registry.connect(context(), admin)) {
+        try (var connection = registry.connect(context(), admin())) {
             var deleted = connection.send("DELETE", path + (permanent ? "?permanent=true" : ""), null);
             if (json)
                 print(Json.object("subject", subject, "deleted", deleted instanceof List ? deleted : List.of(deleted)));

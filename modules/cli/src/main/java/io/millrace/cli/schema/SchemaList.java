@@ -7,7 +7,6 @@ import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -24,9 +23,9 @@ final class SchemaList extends AdminCommand {
     private final RegistryOptions registry = new RegistryOptions();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var subjects = new ArrayList<Map<?, ?>>();
-        try (var connection = registry.connect(context(), admin)) {
+        try (var connection = registry.connect(context(), admin())) {
             for (int count = PAGE; count == PAGE; ) {
                 var path = "/schemas?latestOnly=true&subjectPrefix=%%3A*%%3A&offset=%d&limit=%d"
                         .formatted(subjects.size(), PAGE);

@@ -3,7 +3,6 @@ package io.millrace.cli.schema;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -23,8 +22,8 @@ final class SchemaRegister extends AdminCommand {
     private final NewSchema schema = new NewSchema();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var registered = schema.post("/subjects/%s/versions", context(), admin);
+    public int execute() throws Exception {
+        var registered = schema.post("/subjects/%s/versions", context(), admin());
         if (json) print(registered);
         else if (registered instanceof Map<?, ?> version)
             out().println("%s: version %s, id %s"

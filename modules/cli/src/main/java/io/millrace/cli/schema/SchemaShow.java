@@ -4,7 +4,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,12 +41,12 @@ final class SchemaShow extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var path = subject == null
                 ? "/schemas/ids/" + id
                 : "/subjects/%s/versions/%s"
                         .formatted(RegistryConnection.encode(subject), version == null ? "latest" : version);
-        try (var connection = registry.connect(context(), admin)) {
+        try (var connection = registry.connect(context(), admin())) {
             var found = connection.get(path);
             if (json) print(found);
             else if (found instanceof Map<?, ?> schema)

@@ -4,7 +4,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.client.storage.BackupTable;
 import io.millrace.client.storage.StorageRequests;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 
 /// `millrace storage backups`: lists the times to which a restore can go back. With `--object-store`, the launcher
@@ -21,7 +20,7 @@ import picocli.CommandLine.Command;
 final class StorageBackups extends AdminCommand {
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var table = new BackupTable(new StorageRequests(kafka()).backups());
         if (json) print(table.tree());
         else table.lines(System.currentTimeMillis()).forEach(out()::println);

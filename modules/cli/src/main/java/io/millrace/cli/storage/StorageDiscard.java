@@ -10,7 +10,6 @@ import io.millrace.client.storage.Discard;
 import io.millrace.client.storage.StorageDocuments;
 import io.millrace.model.storage.StorageAnswer.Discarded;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,7 +41,7 @@ final class StorageDiscard extends AdminCommand {
     private long reportedNs = System.nanoTime();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var discard = Discard.plan(kafka(), includesMissing, sum -> report("found", sum));
         if (!dryRun)
             confirmation.require(

@@ -10,7 +10,6 @@ import io.millrace.client.storage.StorageRequests;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import java.util.concurrent.ThreadLocalRandom;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 
 /// `millrace storage flush`: makes everything that is committed restorable.
@@ -25,7 +24,7 @@ import picocli.CommandLine.Command;
 final class StorageFlush extends AdminCommand {
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var flushed = new StorageRequests(kafka())
                 .await(
                         new StorageQuery.Flush(ThreadLocalRandom.current().nextLong()),

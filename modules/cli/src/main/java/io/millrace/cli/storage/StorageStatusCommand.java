@@ -13,7 +13,6 @@ import io.millrace.client.storage.StorageStatus.TopicStorage;
 import io.millrace.client.topic.TopicMetadata;
 import java.util.List;
 import java.util.Locale;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -38,7 +37,7 @@ final class StorageStatusCommand extends AdminCommand {
     private String topic = "";
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         if (!topic.isEmpty()) TopicMetadata.require(kafka(), topic);
         var status = new StorageRequests(kafka()).status();
         var topics = status.topics().stream()

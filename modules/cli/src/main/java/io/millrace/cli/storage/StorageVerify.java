@@ -22,7 +22,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -57,7 +56,7 @@ final class StorageVerify extends AdminCommand {
     private long orphanedBytes;
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         verify(new StorageRequests(kafka()));
         if (json) printJson();
         else printText();

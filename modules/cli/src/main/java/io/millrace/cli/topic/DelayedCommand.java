@@ -6,7 +6,6 @@ import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.ClientException;
 import io.millrace.client.topic.DelayedRecordQueries;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import picocli.CommandLine.Parameters;
@@ -17,8 +16,8 @@ abstract class DelayedCommand extends AdminCommand {
     String name = "";
 
     @Override
-    public final int execute(Admin admin) throws Exception {
-        var topicId = TopicQueries.describe(admin, name).topicId();
+    public final int execute() throws Exception {
+        var topicId = TopicQueries.describe(admin(), name).topicId();
         try {
             execute(DelayedRecordQueries.of(kafka()), topicId);
         } catch (ClientException e) {

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -87,8 +86,8 @@ final class TopicAlter extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var topic = TopicQueries.describe(admin, name);
+    public int execute() throws Exception {
+        var topic = TopicQueries.describe(admin(), name);
         int before = topic.partitions().size();
         // with --replicas, this may complete an interrupted change
         if (partitions != null && (partitions < before || (partitions == before && replicas == null))) {
@@ -104,23 +103,23 @@ final class TopicAlter extends AdminCommand {
                 throw new CommandException(ExitCode.FAILED, setting + " is both set and unset", null);
         if (!dryRun.run(this, TopicChange.plan(kafka(), new TopicSpec(name, partitions, replicas, config))))
             return ExitCode.OK;
-        if (wait) awaitReplicas(admin, TopicQueries.partitions(TopicQueries.describe(admin, name), Set.of()));
+        if (wait) awaitReplicas(TopicQueries.partitions(TopicQueries.describe(admin(), name), Set.of()));
         print(before, TopicQueries.replicationFactor(topic));
         if (settings.containsKey(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS)
                 || unset.contains(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS)) {
-            MinInSyncReplicasWarning.warning(admin, topic, settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS))
+            MinInSyncReplicasWarning.warning(admin(), topic, settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS))
                     .ifPresent(this::note);
         }
         return ExitCode.OK;
     }
 
-    private void awaitReplicas(Admin admin, Set<TopicPartition> partitions) throws Exception {
+    private void awaitReplicas(Set<TopicPartition> partitions) throws Exception {
         long deadlineNs =
                 System.nanoTime() + connectionOptions.timeoutOr(DEFAULT_WAIT).toNanos();
         var reported = "";
         while (true) {
             var moves = ReplicaMove.among(kafka(), partitions);
-            if (moves.isEmpty() && hasReplicas(admin)) return;
+            if (moves.isEmpty() && hasReplicas()) return;
             var progress = summary(moves);
             if (System.nanoTime() - deadlineNs > 0)
                 throw new CommandException(
@@ -134,8 +133,8 @@ final class TopicAlter extends AdminCommand {
     }
 
     /// The node that responds may not know yet that replicas are added.
-    private boolean hasReplicas(Admin admin) throws Exception {
-        return TopicQueries.describe(admin, name).partitions().stream()
+    private boolean hasReplicas() throws Exception {
+        return TopicQueries.describe(admin(), name).partitions().stream()
                 .allMatch(partition ->
                         Integer.valueOf(partition.replicas().size()).equals(replicas));
     }

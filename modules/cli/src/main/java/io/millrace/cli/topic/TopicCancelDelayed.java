@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -72,10 +71,10 @@ final class TopicCancelDelayed extends AdminCommand {
 
     /// Sends a request to each partition: not all producers choose the partition of a key alike.
     @Override
-    public int execute(Admin admin) throws Exception {
-        var chosen = TopicQueries.partitions(TopicQueries.describe(admin, name), partitions);
-        DelayOptions.requireDelays(admin, name, this::note);
-        var bytes = keySchema == null ? keyBytes() : encodeKey(admin, keySchema);
+    public int execute() throws Exception {
+        var chosen = TopicQueries.partitions(TopicQueries.describe(admin(), name), partitions);
+        DelayOptions.requireDelays(admin(), name, this::note);
+        var bytes = keySchema == null ? keyBytes() : encodeKey(keySchema);
         var properties = connectionOptions.properties(context());
         int timeoutMs = Math.toIntExact(connectionOptions.timeout().toMillis());
         properties.putIfAbsent("max.block.ms", timeoutMs);
@@ -98,8 +97,8 @@ final class TopicCancelDelayed extends AdminCommand {
         return ExitCode.OK;
     }
 
-    private byte[] encodeKey(Admin admin, String subject) throws Exception {
-        try (var connection = registry.connect(context(), admin)) {
+    private byte[] encodeKey(String subject) throws Exception {
+        try (var connection = registry.connect(context(), admin())) {
             return SchemaEncoder.load(connection, subject).encode(keyBytes());
         } catch (IllegalArgumentException e) {
             throw new CommandException(

@@ -9,7 +9,6 @@ import io.millrace.client.read.MessageCounter;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -27,8 +26,8 @@ final class TopicCount extends AdminCommand {
     private String name = "";
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        TopicQueries.describe(admin, name); // explains a wrong name
+    public int execute() throws Exception {
+        TopicQueries.describe(admin(), name); // explains a wrong name
         prepareCodecs();
         var counter = MessageCounter.start(kafka(), TopicMetadata.find(kafka(), name, false), Map.of());
         countAll(counter);

@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +69,7 @@ final class TopicCreate extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var topic = new TopicSpec(name, partitions, replicas == null ? null : replicas.intValue(), settings);
         boolean created = true;
         try {
@@ -86,7 +85,7 @@ final class TopicCreate extends AdminCommand {
             }
             created = false;
         }
-        var description = awaitLeaders(admin);
+        var description = awaitLeaders();
         int count = description.partitions().size();
         if (json) {
             print(Json.object(
@@ -104,17 +103,19 @@ final class TopicCreate extends AdminCommand {
                             CountFormat.format(TopicQueries.replicationFactor(description), "replica")));
         }
         MinInSyncReplicasWarning.warning(
-                        admin, description, created ? settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS) : null)
+                        admin(),
+                        description,
+                        created ? settings.get(MinInSyncReplicasWarning.MIN_INSYNC_REPLICAS) : null)
                 .ifPresent(this::note);
         return ExitCode.OK;
     }
 
     /// Waits until all partitions have a leader, so that the next command can produce. Brokers apply new
     /// metadata later than the controller.
-    private TopicDescription awaitLeaders(Admin admin) throws Exception {
+    private TopicDescription awaitLeaders() throws Exception {
         long deadlineNs = System.nanoTime() + connectionOptions.timeout().toNanos();
         while (true) {
-            var topics = TopicQueries.describeExisting(admin, List.of(name));
+            var topics = TopicQueries.describeExisting(admin(), List.of(name));
             if (!topics.isEmpty() && topics.getFirst().partitions().stream().allMatch(TopicQueries::hasLeader)) {
                 return topics.getFirst();
             }

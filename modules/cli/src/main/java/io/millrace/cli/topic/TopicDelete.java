@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,12 +39,12 @@ final class TopicDelete extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var topics = TopicQueries.describeExisting(admin, names);
+    public int execute() throws Exception {
+        var topics = TopicQueries.describeExisting(admin(), names);
         var existing = topics.stream().map(TopicDescription::name).toList();
         if (!ifExists) {
             for (var name : names) {
-                if (!existing.contains(name)) throw TopicQueries.notFound(name, TopicQueries.topicNames(admin));
+                if (!existing.contains(name)) throw TopicQueries.notFound(name, TopicQueries.topicNames(admin()));
             }
         }
         if (existing.isEmpty()) {

@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
@@ -73,8 +72,8 @@ final class TopicDeleteRecords extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var chosen = TopicQueries.partitions(TopicQueries.describe(admin, name), selection.partitions());
+    public int execute() throws Exception {
+        var chosen = TopicQueries.partitions(TopicQueries.describe(admin(), name), selection.partitions());
         var lookup = new PartitionOffsets(kafka());
         var from = lookup.find(chosen, OffsetLookup.EARLIEST);
         var to = targetOffsets(chosen, lookup);
@@ -96,7 +95,7 @@ final class TopicDeleteRecords extends AdminCommand {
             if (e.is(Errors.POLICY_VIOLATION)) throw compactOnlyError(e);
             if (!e.is(Errors.INVALID_TOPIC_EXCEPTION)) throw e;
             throw TopicViews.refusal(
-                    admin, name, "delete them there with: millrace topic delete-records %s --before " + before, e);
+                    admin(), name, "delete them there with: millrace topic delete-records %s --before " + before, e);
         }
         printChanges(from, lookup.find(chosen, OffsetLookup.EARLIEST));
         return ExitCode.OK;

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -63,8 +62,8 @@ final class TopicDescribe extends AdminCommand {
             @Nullable Long sizeBytes) {}
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var partitions = TopicQueries.partitions(TopicQueries.describe(admin, name), Set.of());
+    public int execute() throws Exception {
+        var partitions = TopicQueries.partitions(TopicQueries.describe(admin(), name), Set.of());
         var topic = TopicMetadata.require(kafka(), name);
         var earliest = OffsetLookup.findAvailable(kafka(), topic, OffsetLookup.EARLIEST);
         var latest = OffsetLookup.highWatermarks(kafka(), name, earliest.keySet());

@@ -11,7 +11,6 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -36,8 +35,8 @@ final class TopicElectLeaders extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        for (var name : names) TopicQueries.describe(admin, name);
+    public int execute() throws Exception {
+        for (var name : names) TopicQueries.describe(admin(), name);
         var topics = new ArrayList<>(TopicMetadata.all(kafka()));
         if (!names.isEmpty()) topics.removeIf(topic -> !names.contains(topic.name()));
         var election = ElectPreferredLeaders.of(topics, _ -> true);

@@ -7,7 +7,6 @@ import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
 import java.util.ArrayList;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,7 +21,7 @@ final class TopicList extends AdminCommand {
     private boolean internal;
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var views = ViewDefinition.all(kafka());
         var table = views.isEmpty()
                 ? new Table("TOPIC", "PARTITIONS", "REPLICAS")

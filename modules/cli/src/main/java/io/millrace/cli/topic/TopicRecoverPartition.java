@@ -93,13 +93,13 @@ final class TopicRecoverPartition extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        return isAll ? new OfflinePartitions(this, admin).recover(dryRun, confirmation) : recoverOne(admin);
+    public int execute() throws Exception {
+        return isAll ? new OfflinePartitions(this, admin()).recover(dryRun, confirmation) : recoverOne();
     }
 
-    private int recoverOne(Admin admin) throws Exception {
+    private int recoverOne() throws Exception {
         var id = new TopicPartition(name, partition);
-        var state = describePartition(admin);
+        var state = describePartition();
         if (TopicQueries.hasLeader(state)) {
             if (json) printJson(state.leader().id(), List.of());
             else
@@ -120,9 +120,9 @@ final class TopicRecoverPartition extends AdminCommand {
         } else {
             if (!sizes.isComplete())
                 throw new CommandException(ExitCode.FAILED, "a node does not report its replicas", "try again");
-            electLargest(admin, id, state, replicas);
+            electLargest(id, state, replicas);
         }
-        int leader = Optional.ofNullable(describePartition(admin).leader())
+        int leader = Optional.ofNullable(describePartition().leader())
                 .map(node -> node.id())
                 .orElse(-1);
         if (json) printJson(leader, replicas);
@@ -131,8 +131,7 @@ final class TopicRecoverPartition extends AdminCommand {
     }
 
     /// Uses only Kafka's requests, for clusters whose controller may not know [RecoverPartitions].
-    private void electLargest(Admin admin, TopicPartition id, TopicPartitionInfo state, List<Replica> replicas)
-            throws Exception {
+    private void electLargest(TopicPartition id, TopicPartitionInfo state, List<Replica> replicas) throws Exception {
         var sizes = new HashMap<Integer, Long>();
         for (var replica : replicas)
             if (replica.isUp() && replica.sizeBytes() != null)
@@ -141,10 +140,10 @@ final class TopicRecoverPartition extends AdminCommand {
         var electionOrder = largestFirst(order, sizes);
         requireElectable(id, replicas, electionOrder.getFirst());
         confirmation.require(context(), confirmation(id, replicas));
-        setOrder(admin, id, order, electionOrder);
-        AutoCloseable originalOrder = () -> setOrder(admin, id, electionOrder, order);
+        setOrder(id, order, electionOrder);
+        AutoCloseable originalOrder = () -> setOrder(id, electionOrder, order);
         try (originalOrder) {
-            elect(admin, id);
+            elect(admin(), id);
         }
     }
 
@@ -187,16 +186,16 @@ final class TopicRecoverPartition extends AdminCommand {
         }
     }
 
-    private void setOrder(Admin admin, TopicPartition id, List<Integer> before, List<Integer> after) throws Exception {
+    private void setOrder(TopicPartition id, List<Integer> before, List<Integer> after) throws Exception {
         if (after.equals(before)) return;
         var target = Map.of(id, Optional.of(new NewPartitionReassignment(after)));
         // refuses a partition that is being moved, instead of changing the number of its replicas
         var options = new AlterPartitionReassignmentsOptions().allowReplicationFactorChange(false);
-        await(admin.alterPartitionReassignments(target, options).all());
+        await(admin().alterPartitionReassignments(target, options).all());
     }
 
-    private TopicPartitionInfo describePartition(Admin admin) throws Exception {
-        var topic = TopicQueries.describe(admin, name);
+    private TopicPartitionInfo describePartition() throws Exception {
+        var topic = TopicQueries.describe(admin(), name);
         int count = topic.partitions().size();
         if (partition < 0 || partition >= count) throw TopicQueries.partitionNotFound(name, partition, count);
         return topic.partitions().get(partition);

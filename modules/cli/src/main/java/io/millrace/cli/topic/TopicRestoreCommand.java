@@ -16,7 +16,6 @@ import io.millrace.model.storage.StorageQuery;
 import java.util.ArrayList;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,7 +65,7 @@ final class TopicRestoreCommand extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var name = Objects.requireNonNullElse(newName, topic);
         var job = new StorageQuery.RestoreTopic(ThreadLocalRandom.current().nextLong(), topic, name, atMs, isUnadopted);
         try {

@@ -11,7 +11,6 @@ import io.millrace.cli.query.TransactionQueries;
 import io.millrace.json.Json;
 import java.util.List;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,17 +40,17 @@ final class TxnAbort extends AdminCommand {
     private final Confirmation confirmation = new Confirmation();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        rejectTransactionalId(admin);
-        var selected = ProducerPartitions.select(TopicQueries.describe(admin, topic), selection.partitions());
+    public int execute() throws Exception {
+        rejectTransactionalId();
+        var selected = ProducerPartitions.select(TopicQueries.describe(admin(), topic), selection.partitions());
         selected.note().ifPresent(this::note);
         var chosen = selected.withLeader();
-        var hanging = HangingTransactions.find(admin, chosen);
-        if (hanging.isEmpty()) throw noneHangingError(admin, chosen);
+        var hanging = HangingTransactions.find(admin(), chosen);
+        if (hanging.isEmpty()) throw noneHangingError(chosen);
         if (!json) print(OpenTransaction.toTable(hanging));
         confirmation.require(context(), "Abort %s?".formatted(CountFormat.format(hanging.size(), "transaction")));
         for (var transaction : hanging)
-            await(admin.abortTransaction(abortSpec(transaction)).all());
+            await(admin().abortTransaction(abortSpec(transaction)).all());
         if (json)
             print(Json.object(
                     "aborted", hanging.stream().map(OpenTransaction::toJson).toList()));
@@ -60,19 +59,19 @@ final class TxnAbort extends AdminCommand {
     }
 
     /// Users who want to abort a producer's transaction may pass its transactional id instead of a topic.
-    private void rejectTransactionalId(Admin admin) throws Exception {
-        if (!TopicQueries.describeExisting(admin, List.of(topic)).isEmpty()) return;
-        if (TransactionQueries.describe(admin, List.of(topic)).isEmpty()) return;
+    private void rejectTransactionalId() throws Exception {
+        if (!TopicQueries.describeExisting(admin(), List.of(topic)).isEmpty()) return;
+        if (TransactionQueries.describe(admin(), List.of(topic)).isEmpty()) return;
         throw CommandException.notFound(
                 topic + " is a transactional id, not a topic",
                 "abort its transaction with: millrace txn fence " + topic);
     }
 
-    private CommandException noneHangingError(Admin admin, List<TopicPartition> chosen) throws Exception {
-        var open = OpenTransaction.find(admin, chosen).stream()
+    private CommandException noneHangingError(List<TopicPartition> chosen) throws Exception {
+        var open = OpenTransaction.find(admin(), chosen).stream()
                 .map(OpenTransaction::producer)
                 .toList();
-        var ids = TransactionQueries.transactionalIds(admin, open).values().stream()
+        var ids = TransactionQueries.transactionalIds(admin(), open).values().stream()
                 .sorted()
                 .limit(MAX_NAMED_IDS)
                 .toList();

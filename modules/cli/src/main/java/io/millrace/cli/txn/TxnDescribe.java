@@ -9,7 +9,6 @@ import io.millrace.cli.query.TopicQueries;
 import io.millrace.cli.query.TransactionQueries;
 import io.millrace.json.Json;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -30,8 +29,8 @@ final class TxnDescribe extends AdminCommand {
     private String id = "";
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var transaction = TransactionQueries.describe(admin, List.of(id)).get(id);
+    public int execute() throws Exception {
+        var transaction = TransactionQueries.describe(admin(), List.of(id)).get(id);
         if (transaction == null) throw TransactionQueries.notFound(id);
         if (json) printJson(transaction);
         else printText(transaction);

@@ -13,7 +13,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,15 +37,15 @@ final class TxnFence extends AdminCommand {
     private final Confirmation confirmation = new Confirmation();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var known = TransactionQueries.describe(admin, ids);
+    public int execute() throws Exception {
+        var known = TransactionQueries.describe(admin(), ids);
         for (var id : ids) {
             // The coordinator would create an unknown id, and report it as fenced.
             if (!known.containsKey(id)) throw TransactionQueries.notFound(id);
         }
         if (!json) print(transactionTable(known));
         confirmation.require(context(), "Fence %s?".formatted(String.join(", ", ids)));
-        await(admin.fenceProducers(ids).all());
+        await(admin().fenceProducers(ids).all());
         if (json) print(Json.object("fenced", List.copyOf(ids)));
         else ids.forEach(id -> out().println("fenced " + id));
         return ExitCode.OK;

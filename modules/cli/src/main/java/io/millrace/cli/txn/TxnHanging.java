@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,8 +32,8 @@ final class TxnHanging extends AdminCommand {
     private Set<String> topics = new LinkedHashSet<>();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var hanging = HangingTransactions.find(admin, HangingTransactions.partitionsWithLeader(topics(admin)));
+    public int execute() throws Exception {
+        var hanging = HangingTransactions.find(admin(), HangingTransactions.partitionsWithLeader(topics()));
         int exit = hanging.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
         if (json) {
             print(Json.object(
@@ -57,10 +56,10 @@ final class TxnHanging extends AdminCommand {
         return exit;
     }
 
-    private List<TopicDescription> topics(Admin admin) throws Exception {
-        if (topics.isEmpty()) return TopicQueries.describeAll(admin);
+    private List<TopicDescription> topics() throws Exception {
+        if (topics.isEmpty()) return TopicQueries.describeAll(admin());
         var descriptions = new ArrayList<TopicDescription>();
-        for (var topic : topics) descriptions.add(TopicQueries.describe(admin, topic));
+        for (var topic : topics) descriptions.add(TopicQueries.describe(admin(), topic));
         return descriptions;
     }
 }

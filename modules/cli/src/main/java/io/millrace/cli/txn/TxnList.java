@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
@@ -65,8 +64,8 @@ final class TxnList extends AdminCommand {
             @Nullable Long ageMs) {}
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var rows = rows(admin);
+    public int execute() throws Exception {
+        var rows = rows();
         if (json) {
             var listed = rows.stream()
                     .map(row -> Json.object(
@@ -99,20 +98,20 @@ final class TxnList extends AdminCommand {
     }
 
     /// With `--longer-than`, completed transactions are left out, although the cluster would list them.
-    private List<Row> rows(Admin admin) throws Exception {
+    private List<Row> rows() throws Exception {
         var options = new ListTransactionsOptions()
                 .filterStates(states.isEmpty() && longerThan != null ? TransactionList.OPEN_STATES : states)
                 .filterProducerIds(producers);
         if (longerThan != null) options.filterOnDuration(longerThan.toMillis());
         if (pattern != null) options.filterOnTransactionalIdPattern(pattern);
-        var byNode = await(admin.listTransactions(options).allByBrokerId());
+        var byNode = await(admin().listTransactions(options).allByBrokerId());
 
         var open = byNode.values().stream()
                 .flatMap(Collection::stream)
                 .filter(listing -> TransactionList.OPEN_STATES.contains(listing.state()))
                 .map(TransactionListing::transactionalId)
                 .toList();
-        var described = TransactionQueries.describe(admin, open);
+        var described = TransactionQueries.describe(admin(), open);
         long nowMs = System.currentTimeMillis();
         var rows = new ArrayList<Row>();
         byNode.forEach((node, listings) -> {

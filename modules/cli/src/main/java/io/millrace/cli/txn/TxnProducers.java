@@ -15,7 +15,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeProducersResult.PartitionProducerState;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.TopicPartition;
@@ -55,10 +54,10 @@ final class TxnProducers extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var rows = rows(admin);
+    public int execute() throws Exception {
+        var rows = rows();
         var ids = TransactionQueries.transactionalIds(
-                admin, rows.stream().map(Row::producer).toList());
+                admin(), rows.stream().map(Row::producer).toList());
         if (json) {
             var listed = rows.stream()
                     .map(row -> toJson(row, ids.get(row.producer().producerId())))
@@ -87,11 +86,11 @@ final class TxnProducers extends AdminCommand {
     }
 
     /// Sorted by partition; within it, producers with an open transaction come first.
-    private List<Row> rows(Admin admin) throws Exception {
-        var selected = ProducerPartitions.select(TopicQueries.describe(admin, topic), selection.partitions());
+    private List<Row> rows() throws Exception {
+        var selected = ProducerPartitions.select(TopicQueries.describe(admin(), topic), selection.partitions());
         selected.note().ifPresent(this::note);
         var rows = new ArrayList<Row>();
-        describe(admin, selected.withLeader()).forEach((partition, state) -> {
+        describe(selected.withLeader()).forEach((partition, state) -> {
             for (var producer : state.activeProducers()) {
                 var first = producer.currentTransactionStartOffset();
                 rows.add(new Row(partition, producer, first.isPresent() ? first.getAsLong() : null));
@@ -103,12 +102,11 @@ final class TxnProducers extends AdminCommand {
         return rows;
     }
 
-    private Map<TopicPartition, PartitionProducerState> describe(Admin admin, Collection<TopicPartition> selected)
-            throws Exception {
+    private Map<TopicPartition, PartitionProducerState> describe(Collection<TopicPartition> selected) throws Exception {
         try {
-            return await(admin.describeProducers(selected).all());
+            return await(admin().describeProducers(selected).all());
         } catch (InvalidTopicException e) {
-            throw TopicViews.refusal(admin, topic, "see its producers with: millrace txn producers %s", e);
+            throw TopicViews.refusal(admin(), topic, "see its producers with: millrace txn producers %s", e);
         }
     }
 

@@ -8,7 +8,6 @@ import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.client.security.Users;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +56,7 @@ final class UserCreate extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var users = Users.read(kafka());
         var tenant = prefix == null ? null : new Users.Tenant(prefix, diskLimit);
         users.requireFree(name, tenant);

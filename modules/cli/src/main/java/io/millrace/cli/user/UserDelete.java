@@ -8,7 +8,6 @@ import io.millrace.cli.query.LastAdministratorOption;
 import io.millrace.client.security.Acls;
 import io.millrace.client.security.Users;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -38,7 +37,7 @@ final class UserDelete extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var plan = Users.read(kafka()).delete(name, Acls.readIfEnabled(kafka()), lastAdministrator.isConfirmed());
         var question = "Delete user %s? Its clients cannot log in any more.".formatted(name);
         if (!dryRun.run(this, plan, confirmation, question)) return ExitCode.OK;

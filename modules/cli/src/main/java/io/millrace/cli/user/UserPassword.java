@@ -7,7 +7,6 @@ import io.millrace.client.security.Users;
 import io.millrace.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -29,7 +28,7 @@ final class UserPassword extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var users = Users.read(kafka());
         users.require(name);
         if (!dryRun.run(this, users.setPassword(name, password.read(context(), name)))) return ExitCode.OK;

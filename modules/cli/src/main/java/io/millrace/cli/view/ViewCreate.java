@@ -11,7 +11,6 @@ import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
 import io.millrace.model.filter.HeaderFilter;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,14 +53,14 @@ final class ViewCreate extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var wanted = new ViewDefinition(source, filter);
         boolean isCreated = true;
         try {
             if (!dryRun.run(this, Plan.of(new CreateTopics(wanted.named(name))))) return ExitCode.OK;
         } catch (ClientException e) {
             if (e.is(Errors.UNKNOWN_TOPIC_OR_PARTITION))
-                throw TopicQueries.notFound(source, TopicQueries.topicNames(admin));
+                throw TopicQueries.notFound(source, TopicQueries.topicNames(admin()));
             if (!e.is(Errors.TOPIC_ALREADY_EXISTS)) throw e;
             boolean isSame = wanted.equals(ViewDefinition.find(kafka(), name));
             if (!ifNotExists || !isSame)

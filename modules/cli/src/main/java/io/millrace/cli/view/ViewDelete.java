@@ -8,7 +8,6 @@ import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.DeleteTopics;
 import io.millrace.json.Json;
 import java.util.List;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -30,8 +29,8 @@ final class ViewDelete extends AdminCommand {
     private final DryRun dryRun = new DryRun();
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var view = ViewDescribe.require(admin, name);
+    public int execute() throws Exception {
+        var view = ViewDescribe.require(admin(), name);
         var question = "Delete the view %s? The records stay in %s.".formatted(name, view.source());
         if (!dryRun.run(this, Plan.of(new DeleteTopics(List.of(name))), confirmation, question)) return ExitCode.OK;
         if (json) print(Json.object("deleted", List.of(name)));

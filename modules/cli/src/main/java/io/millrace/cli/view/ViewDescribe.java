@@ -35,9 +35,9 @@ final class ViewDescribe extends AdminCommand {
     }
 
     @Override
-    public int execute(Admin admin) throws Exception {
-        var view = require(admin, name);
-        var topic = TopicQueries.describe(admin, name);
+    public int execute() throws Exception {
+        var view = require(admin(), name);
+        var topic = TopicQueries.describe(admin(), name);
         int partitions = topic.partitions().size();
         if (json) {
             print(Json.object(

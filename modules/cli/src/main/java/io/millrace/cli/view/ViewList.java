@@ -5,7 +5,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
-import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 
 /// `millrace topic view list`: lists the views of the cluster.
@@ -16,7 +15,7 @@ import picocli.CommandLine.Command;
 final class ViewList extends AdminCommand {
 
     @Override
-    public int execute(Admin admin) throws Exception {
+    public int execute() throws Exception {
         var views = ViewDefinition.all(kafka());
         if (json) {
             print(Json.object(
