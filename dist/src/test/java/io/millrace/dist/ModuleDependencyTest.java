@@ -293,6 +293,23 @@ class ModuleDependencyTest {
     }
 
     @Test
+    void theListOfAdminUsersShrinksWithTheCode() throws IOException {
+        var users = everyClass().stream()
+                .filter(AdministrationRules::usesAdmin)
+                .map(AdministrationRules::sourceOf)
+                .toList();
+        assertEquals(new TreeSet<>(AdministrationRules.ADMIN_USERS), new TreeSet<>(users));
+    }
+
+    @Test
+    void aRequestInARouteIsFound() throws IOException {
+        assertFinds(
+                "io/millrace/http/rest/Twin -> org/apache/kafka/common/message/FetchRequestData (use the module client)",
+                "http.rest.Twin",
+                "package io.millrace.http.rest; class Twin { org.apache.kafka.common.message.FetchRequestData fetch; }");
+    }
+
+    @Test
     void aVagueNameIsFound() throws IOException {
         assertFinds("io/millrace/broker/TopicManager has a name that says nothing", "broker.TopicManager", """
                 package io.millrace.broker;

@@ -324,6 +324,7 @@ final class ModuleRules {
             "io/millrace/node/AotTraining",
             "io/millrace/node/AotTrainingClient",
             "io/millrace/node/RenewedTlsContext",
+            "io/millrace/node/http/QueueGauges",
             "io/millrace/node/http/MonitoringServerStartup");
 
     /// Nondeterministic classes that only these may use, since no decision depends on them.
@@ -371,6 +372,7 @@ final class ModuleRules {
                     .forEach(member -> found.add(name + " -> " + member + " (" + module + " is deterministic)"));
         }
         found.addAll(nondeterministicUses(references, module));
+        found.addAll(AdministrationRules.violations(references));
         return found;
     }
 
