@@ -57,13 +57,13 @@ final class LinkOperator {
         await("K9", () -> "the mirrors exist", () -> run.standby().areMirrors(MirrorState::isCopying));
     }
 
-    /// A colleague pauses the link at any step. The next wait resumes it.
+    /// Another operator pauses the link at any step. The next wait resumes it.
     void startPauses() {
-        var colleague = run.newClients(1_000);
+        var otherClients = run.newClients(1_000);
         run.repeat(
                 random.split(),
                 12_000,
-                () -> new SiteAdmin(colleague.apply(run.standby())).link(new LinkRequest.Pause(name)));
+                () -> new SiteAdmin(otherClients.apply(run.standby())).link(new LinkRequest.Pause(name)));
     }
 
     /// Lets the link copy for a while.
