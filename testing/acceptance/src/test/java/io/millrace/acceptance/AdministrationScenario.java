@@ -8,16 +8,13 @@ import io.millrace.cli.CliRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -350,17 +347,11 @@ class AdministrationScenario {
 
     /// Everything that has the name of this run.
     private String state(Row row) {
-        if (row.existing().contains("dead letter"))
-            Await.until(
-                    "the markers of a redrive",
-                    () -> end(IsolationLevel.READ_COMMITTED) == end(IsolationLevel.READ_UNCOMMITTED));
         var state = new TreeSet<String>();
         for (var topic : List.of("@", "@.view", "dlq.@")) {
             var found = send(broker.api, "GET topics/" + topic);
             if (found.status() == 404) continue;
-            var records = given("GET topics/%s/messages?offset=earliest".formatted(topic))
-                    .json()
-                    .findValuesAsText("value");
+            var records = values(topic);
             state.add("%s %s %s %s"
                     .formatted(topic, found.at("/num_partitions"), found.json().path("config"), records));
         }
@@ -391,12 +382,15 @@ class AdministrationScenario {
         return String.join("\n", state).replace(named("@"), "@");
     }
 
-    private long end(IsolationLevel isolation) {
-        var partition = new TopicPartition(named("@"), 0);
-        return TestTopics.get(
-                        admin.listOffsets(Map.of(partition, OffsetSpec.latest()), new ListOffsetsOptions(isolation))
-                                .partitionResult(partition))
-                .offset();
+    /// The values in partition 0. A response may end before the last record.
+    private List<String> values(String topic) {
+        var values = new ArrayList<String>();
+        var offset = "earliest";
+        while (true) {
+            var page = given("GET topics/%s/messages?partition=0&offset=%s".formatted(topic, offset));
+            if (!values.addAll(page.json().findValuesAsText("value"))) return values;
+            offset = page.at("/next_offsets/0");
+        }
     }
 
     private AclBinding denial(String permission) {
