@@ -1,5 +1,7 @@
 package io.millrace.model;
 
+import java.util.concurrent.TimeUnit;
+
 /// How long to wait after a failure before the next attempt. The time doubles with each failure in turn, since the
 /// cause may be permanent.
 ///
@@ -17,5 +19,15 @@ public record RetryDelay(int firstMs, int maxMs) {
     /// @param failures how many attempts have failed in turn, at least 1
     public long afterMs(int failures) {
         return Math.min(maxMs, (long) firstMs << Math.min(failures - 1, MAX_DOUBLINGS));
+    }
+
+    /// As [#afterMs], for timers.
+    public long afterNs(int failures) {
+        return TimeUnit.MILLISECONDS.toNanos(afterMs(failures));
+    }
+
+    /// Whether so many failures have led to the longest time.
+    public boolean isLongestAfter(int failures) {
+        return failures > 0 && afterMs(failures) == maxMs;
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.model.PartitionId;
+import io.millrace.model.RetryDelay;
 import io.millrace.net.Loop;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.FetchPosition;
@@ -13,7 +14,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,10 +45,8 @@ final class ReplicaFetcher {
 
     static final int MAX_PARTITION_BYTES = 1 << 20;
 
-    /// Delay before the first retry after a broken connection; doubled for every further one.
-    private static final long MIN_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(10);
-
-    private static final int MAX_BACKOFF_DOUBLINGS = 7;
+    /// After a broken connection, or an error of a partition.
+    static final RetryDelay RETRY_DELAY = new RetryDelay(10, 1_280);
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetcher.class);
 
@@ -187,15 +185,10 @@ final class ReplicaFetcher {
             unsent.add(state);
         }
         isBackingOff = true;
-        loop.schedule(backoffNs(failures++), () -> {
+        loop.schedule(RETRY_DELAY.afterNs(++failures), () -> {
             isBackingOff = false;
             fetch();
         });
-    }
-
-    /// The delay before the next attempt, after `failures` earlier failures.
-    static long backoffNs(int failures) {
-        return MIN_BACKOFF_NS << Math.min(failures, MAX_BACKOFF_DOUBLINGS);
     }
 
     private void onPartitionFetched(FetchedPartition fetched) {

@@ -205,7 +205,7 @@ final class ReplicaFetchers {
                     truncator.accept(follower.partition(), action);
                 case Action.Backoff(var reason) -> {
                     LOG.debug("{} waits: {}", follower, reason);
-                    retryLater(follower, ReplicaFetcher.backoffNs(follower.countFailure()));
+                    retryLater(follower, ReplicaFetcher.RETRY_DELAY.afterNs(follower.countFailure() + 1));
                 }
             }
         }

@@ -4,6 +4,7 @@ import io.millrace.coordinator.txn.TxnCommand;
 import io.millrace.coordinator.txn.TxnPartition;
 import io.millrace.coordinator.txn.WriteMarkersTask;
 import io.millrace.model.Promise;
+import io.millrace.model.RetryDelay;
 import io.millrace.model.statemachine.BackgroundTask;
 import io.millrace.replica.Shard;
 import io.millrace.replica.host.TaskExecutor;
@@ -36,8 +37,7 @@ final class TxnMarkerSender implements TaskExecutor<TxnCommand> {
     /// A node that takes longer may not be the leader anymore. Sending a marker twice is harmless.
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final long MIN_BACKOFF_MS = 10;
-    private static final long MAX_BACKOFF_MS = 1_000;
+    private static final RetryDelay RETRY_DELAY = new RetryDelay(10, 1_000);
 
     private final Shard shard;
     private final int epoch;
@@ -63,7 +63,7 @@ final class TxnMarkerSender implements TaskExecutor<TxnCommand> {
         if (!(task instanceof WriteMarkersTask markers))
             throw new IllegalArgumentException("not a task of the transaction coordinator: " + task);
         var write = new MarkerWrite(markers);
-        write.send(markers.partitions(), MIN_BACKOFF_MS);
+        write.send(markers.partitions(), 1);
         return write.done;
     }
 
@@ -80,8 +80,8 @@ final class TxnMarkerSender implements TaskExecutor<TxnCommand> {
             this.unwritten = new TreeSet<>(markers.partitions());
         }
 
-        /// @param backoffMs the backoff before the next attempt, for partitions that cannot write the marker now
-        void send(Collection<TxnPartition> partitions, long backoffMs) {
+        /// @param attempt counts from 1
+        void send(Collection<TxnPartition> partitions, int attempt) {
             if (isClosed.getAsBoolean()) return;
             var byLeader = new TreeMap<Integer, TreeSet<TxnPartition>>();
             for (var partition : partitions) {
@@ -93,15 +93,15 @@ final class TxnMarkerSender implements TaskExecutor<TxnCommand> {
                             .add(partition);
             }
             byLeader.forEach((leader, partitionsOfLeader) -> {
-                if (leader < 0) retryLater(partitionsOfLeader, backoffMs, "the partition has no leader");
-                else send(leader, partitionsOfLeader, backoffMs);
+                if (leader < 0) retryLater(partitionsOfLeader, attempt, "the partition has no leader");
+                else send(leader, partitionsOfLeader, attempt);
             });
             if (unwritten.isEmpty() && !done.isDone()) done.complete(markers.completionCommand());
         }
 
-        private void send(int leader, Collection<TxnPartition> partitions, long backoffMs) {
+        private void send(int leader, Collection<TxnPartition> partitions, int attempt) {
             var request = WriteTxnMarkersMessages.request(markers, partitions, epoch);
-            boolean isFirst = backoffMs == MIN_BACKOFF_MS;
+            boolean isFirst = attempt == 1;
             (isFirst ? clients : retryClients)
                     .send(
                             leader,
@@ -112,14 +112,14 @@ final class TxnMarkerSender implements TaskExecutor<TxnCommand> {
                     .thenAccept(outcome -> {
                         switch (outcome) {
                             case Outcome.Response(WriteTxnMarkersResponseData response) ->
-                                onResponse(partitions, WriteTxnMarkersMessages.errorCodes(response), backoffMs);
+                                onResponse(partitions, WriteTxnMarkersMessages.errorCodes(response), attempt);
                             case Outcome.Response(var other) -> throw GroupErrorMapping.unexpectedResponse(other);
-                            case Outcome.NoResponse(var reason) -> retryLater(partitions, backoffMs, reason);
+                            case Outcome.NoResponse(var reason) -> retryLater(partitions, attempt, reason);
                         }
                     });
         }
 
-        private void onResponse(Collection<TxnPartition> partitions, Map<TxnPartition, Errors> codes, long backoffMs) {
+        private void onResponse(Collection<TxnPartition> partitions, Map<TxnPartition, Errors> codes, int attempt) {
             var refused = new TreeMap<TxnPartition, Errors>();
             for (var partition : partitions) {
                 var code = codes.getOrDefault(partition, Errors.UNKNOWN_SERVER_ERROR);
@@ -127,7 +127,7 @@ final class TxnMarkerSender implements TaskExecutor<TxnCommand> {
                 else refused.put(partition, code);
             }
             if (!refused.isEmpty())
-                retryLater(refused.keySet(), backoffMs, refused.firstEntry().toString());
+                retryLater(refused.keySet(), attempt, refused.firstEntry().toString());
             else if (unwritten.isEmpty() && !done.isDone()) done.complete(markers.completionCommand());
         }
 
@@ -136,8 +136,8 @@ final class TxnMarkerSender implements TaskExecutor<TxnCommand> {
             return code == Errors.NONE || code == Errors.INVALID_PRODUCER_EPOCH;
         }
 
-        private void retryLater(Collection<TxnPartition> partitions, long backoffMs, String reason) {
-            if (backoffMs == MAX_BACKOFF_MS && !hasWarned) {
+        private void retryLater(Collection<TxnPartition> partitions, int attempt, String reason) {
+            if (RETRY_DELAY.isLongestAfter(attempt) && !hasWarned) {
                 hasWarned = true;
                 LOG.warn(
                         "transaction {} has ended, but its marker cannot be written to {} yet, retrying: {}",
@@ -145,8 +145,7 @@ final class TxnMarkerSender implements TaskExecutor<TxnCommand> {
                         partitions,
                         reason);
             }
-            var nextBackoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
-            shard.loop().schedule(Duration.ofMillis(backoffMs).toNanos(), () -> send(partitions, nextBackoffMs));
+            shard.loop().schedule(RETRY_DELAY.afterNs(attempt), () -> send(partitions, attempt + 1));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.millrace.client.Failure;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.read.Wakeup;
 import io.millrace.metadata.image.Topic;
+import io.millrace.model.RetryDelay;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,11 +37,8 @@ final class ShareMember {
     private static final int JOINING = 0;
     private static final int LEAVING = -1;
 
-    /// While partitions are missing in the assignment, the pause between heartbeats doubles from here.
-    private static final long MIN_PAUSE_MS = 10;
-
-    /// The longest pause while partitions are missing, and the pause after a failure.
-    private static final long MAX_PAUSE_MS = 1_000;
+    /// Between heartbeats while partitions are missing in the assignment. After a failure the pause is the longest.
+    private static final RetryDelay PAUSE = new RetryDelay(10, 1_000);
 
     /// For how long a request waits for the first partitions of its topics; then it fails. Longer than an idle
     /// member stays in its group at the source of a link.
@@ -69,7 +67,7 @@ final class ShareMember {
     /// This and the following belong to the thread of the heartbeats.
     private int epoch = JOINING;
 
-    private Duration interval = Duration.ofMillis(MAX_PAUSE_MS);
+    private Duration interval = Duration.ofMillis(PAUSE.maxMs());
 
     ShareMember(Key key, KafkaSession kafka) {
         this.key = key;
@@ -81,15 +79,14 @@ final class ShareMember {
     ///
     /// @throws ClientException when the group refuses the member
     void run(BooleanSupplier isNeeded) throws ClientException, InterruptedException {
-        long pauseMs = MIN_PAUSE_MS;
+        int pauses = 0;
         while (end == null && isNeeded.getAsBoolean()) {
             heartbeat();
             if (epoch != JOINING && hasAllPartitions()) {
-                pauseMs = MIN_PAUSE_MS;
+                pauses = 0;
                 nextHeartbeat.await(interval);
             } else {
-                Thread.sleep(pauseMs);
-                pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
+                Thread.sleep(PAUSE.afterMs(++pauses));
             }
         }
         leave();
@@ -102,7 +99,7 @@ final class ShareMember {
         } catch (IOException e) {
             if (e instanceof ClientException refusal && !refusal.failure().isTemporary()) throw explained(refusal);
             LOG.debug("a heartbeat of member {} of share group {} failed", id, key.group(), e);
-            interval = Duration.ofMillis(MAX_PAUSE_MS);
+            interval = Duration.ofMillis(PAUSE.maxMs());
         }
     }
 

@@ -4,6 +4,7 @@ import io.millrace.client.KafkaSession;
 import io.millrace.client.UnansweredException;
 import io.millrace.client.read.Wakeup;
 import io.millrace.model.PartitionId;
+import io.millrace.model.RetryDelay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,9 +33,8 @@ final class WaitingReceives {
     /// For how long the next probe waits for the fetches of the requests that were called.
     private static final long FETCH_TIMEOUT_MS = 100;
 
-    /// A probe may report what no fetch gets, such as an error. Then the pause before the next probe doubles up to
-    /// here.
-    private static final long MAX_PAUSE_MS = 100;
+    /// A probe may report what no fetch gets, such as an error. Then the pause before the next probe doubles.
+    private static final RetryDelay PAUSE = new RetryDelay(1, 100);
 
     /// While all called requests find messages, each probe calls twice as many requests, up to here.
     private static final int MAX_CALLS = 64;
@@ -105,15 +105,15 @@ final class WaitingReceives {
 
     private void watch(int leader) {
         try {
-            long pauseMs = 0;
+            int roundsInVain = 0;
             int calls = 1;
             for (var probe = nextProbe(leader); probe != null; probe = nextProbe(leader)) {
                 int called = hasNews(leader, probe) ? calls : 0;
                 int missed = call(called);
                 calls = called > 0 && missed == 0 ? Math.min(2 * calls, MAX_CALLS) : 1;
                 boolean isInVain = called > 0 && missed == called;
-                pauseMs = isInVain ? Math.clamp(2 * pauseMs, 1, MAX_PAUSE_MS) : 0;
-                if (isInVain) Thread.sleep(pauseMs);
+                roundsInVain = isInVain ? roundsInVain + 1 : 0;
+                if (isInVain) Thread.sleep(PAUSE.afterMs(roundsInVain));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

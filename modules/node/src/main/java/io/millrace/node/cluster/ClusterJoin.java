@@ -4,6 +4,7 @@ import io.millrace.config.HostPort;
 import io.millrace.log.directory.NodeIdentity;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Clock;
+import io.millrace.model.RetryDelay;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.EventLoopGroup;
 import io.millrace.net.NetLimits;
@@ -26,8 +27,7 @@ final class ClusterJoin {
     private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(5);
-    private static final long MIN_RETRY_DELAY_MS = 100;
-    private static final long MAX_RETRY_DELAY_MS = 1000;
+    private static final RetryDelay RETRY_DELAY = new RetryDelay(100, 1_000);
 
     private static final String ADDRESS_HINT =
             "--join needs a node's address for other nodes, which it prints at startup (default port: 9093)";
@@ -50,7 +50,7 @@ final class ClusterJoin {
             var directory = Uuid.randomUuid();
             long startNs = clock.monotonicNs();
             long loggedNs = startNs - LOG_INTERVAL.toNanos();
-            long retryMs = MIN_RETRY_DELAY_MS;
+            int failures = 0;
             try (var channel = channels.openToAnyNode(memberAddress, "joining", loops.get(0))) {
                 while (true) {
                     switch (JoinResult.requestNodeId(channel, directory, REQUEST_TIMEOUT)) {
@@ -66,8 +66,7 @@ final class ClusterJoin {
                                 loggedNs = clock.monotonicNs();
                                 LOG.info("waiting for the cluster at {}: {}. {}", memberAddress, reason, ADDRESS_HINT);
                             }
-                            Thread.sleep(retryMs);
-                            retryMs = Math.min(2 * retryMs, MAX_RETRY_DELAY_MS);
+                            Thread.sleep(RETRY_DELAY.afterMs(++failures));
                         }
                     }
                 }

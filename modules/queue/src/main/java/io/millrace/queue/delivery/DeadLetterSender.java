@@ -5,6 +5,7 @@ import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
+import io.millrace.model.RetryDelay;
 import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
@@ -23,9 +24,9 @@ final class DeadLetterSender {
     /// The most ranges of records that are sent at once.
     private static final int MAX_RANGES = 1_000;
 
-    private static final long FIRST_RETRY_NS = 100_000_000;
-    private static final long FAILING_RETRY_NS = 3_000_000_000L;
-    private static final long MAX_RETRY_NS = 10_000_000_000L;
+    private static final RetryDelay RETRY_DELAY = new RetryDelay(100, 10_000);
+    private static final int FAILURES_UNTIL_STALLED = 5;
+    private static final int FAILURES_UNTIL_LOGGED = 7;
 
     private final SharePartition key;
     private final InFlightRecords records;
@@ -33,7 +34,7 @@ final class DeadLetterSender {
     private final Shard shard;
     private final DeliveryContext context;
     private final Runnable onArchived;
-    private long retryNs = FIRST_RETRY_NS;
+    private int failures;
     private boolean isSending;
     private boolean isClosed;
 
@@ -83,12 +84,11 @@ final class DeadLetterSender {
     private void onSent(List<DeadRecords> dead, Errors code) {
         if (isClosed) return;
         if (code != Errors.NONE) {
-            shard.loop().schedule(retryNs, this::sendNext);
-            if (retryNs < MAX_RETRY_NS && 2 * retryNs >= MAX_RETRY_NS) logFailure(code);
-            retryNs = Math.min(2 * retryNs, MAX_RETRY_NS);
+            shard.loop().schedule(RETRY_DELAY.afterNs(++failures), this::sendNext);
+            if (failures == FAILURES_UNTIL_LOGGED) logFailure(code);
             return;
         }
-        retryNs = FIRST_RETRY_NS;
+        failures = 0;
         isSending = false;
         archive(dead, Long.MAX_VALUE);
         Shards.execute(shard, this::send);
@@ -113,7 +113,7 @@ final class DeadLetterSender {
 
     /// Whether writes have failed for a few seconds.
     boolean isFailing() {
-        return retryNs >= FAILING_RETRY_NS && records.deadCount() > 0;
+        return failures >= FAILURES_UNTIL_STALLED && records.deadCount() > 0;
     }
 
     boolean isIdle() {

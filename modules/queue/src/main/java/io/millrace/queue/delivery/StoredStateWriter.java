@@ -5,6 +5,7 @@ import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Progress;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
+import io.millrace.model.RetryDelay;
 import io.millrace.net.Loop;
 import io.millrace.queue.sharestate.ShareStateStore.Change;
 import io.millrace.replica.Shard;
@@ -17,8 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// meanwhile is in the next one. Transient errors are retried. Belongs to the loop of the partition.
 final class StoredStateWriter {
 
-    private static final long FIRST_RETRY_NS = 20_000_000;
-    private static final long MAX_RETRY_NS = 1_000_000_000;
+    private static final RetryDelay RETRY_DELAY = new RetryDelay(20, 1_000);
 
     /// For how long [#storeSoon] waits for a write that is needed anyway.
     private static final long LINGER_NS = 10_000_000;
@@ -56,7 +56,7 @@ final class StoredStateWriter {
     private Loop.@Nullable Timer lingerTimer;
     private boolean isScheduled;
     private boolean isWriting;
-    private long retryNs = FIRST_RETRY_NS;
+    private int failures;
 
     /// Why nothing is written any more; NONE while it is.
     private Errors refusal = Errors.NONE;
@@ -134,7 +134,7 @@ final class StoredStateWriter {
 
     /// Whether writes have failed for a few seconds.
     boolean isFailing() {
-        return retryNs == MAX_RETRY_NS;
+        return RETRY_DELAY.isLongestAfter(failures + 1);
     }
 
     private void onWritten(Errors code) {
@@ -144,7 +144,7 @@ final class StoredStateWriter {
             return;
         }
         isWriting = false;
-        retryNs = FIRST_RETRY_NS;
+        failures = 0;
         records.onChangesStored();
         var stored = storing;
         storing = List.of();
@@ -163,8 +163,7 @@ final class StoredStateWriter {
         storing.addAll(waiting);
         waiting = storing;
         storing = List.of();
-        shard.loop().schedule(retryNs, this::write);
-        retryNs = Math.min(2 * retryNs, MAX_RETRY_NS);
+        shard.loop().schedule(RETRY_DELAY.afterNs(++failures), this::write);
     }
 
     /// Writes nothing any more, and refuses everybody who waits.

@@ -6,6 +6,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ReservedTopics;
 import io.millrace.metadata.image.StoreClock;
 import io.millrace.model.Promise;
+import io.millrace.model.RetryDelay;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
@@ -16,7 +17,6 @@ import io.millrace.store.StoreResult;
 import java.io.IOException;
 import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class StoreAccess {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreAccess.class);
-    private static final long FIRST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final RetryDelay RETRY_DELAY = new RetryDelay(100, 10_000);
 
     private final Shard shard;
     private final ShardContext context;
@@ -64,7 +63,7 @@ public final class StoreAccess {
 
     /// How long to wait after `failures` failures in a row, at least 1: twice as long each time, with jitter.
     public long backoffNs(int failures) {
-        long limitNs = Math.min(MAX_RETRY_NS, FIRST_RETRY_NS << Math.min(failures - 1, 16));
+        long limitNs = RETRY_DELAY.afterNs(failures);
         return random.nextLong(limitNs / 2, limitNs);
     }
 

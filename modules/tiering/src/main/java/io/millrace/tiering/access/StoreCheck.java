@@ -7,6 +7,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
+import io.millrace.model.RetryDelay;
 import io.millrace.net.Loop;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
@@ -47,8 +48,7 @@ public final class StoreCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreCheck.class);
     private static final Status UNCHECKED = new Status("the store has not responded yet");
-    private static final long FIRST_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final RetryDelay RETRY_DELAY = new RetryDelay(400, 5_000);
     private static final long MIN_WRITE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     private static final String PROBE = "Millrace checks that it can write, read, list and delete objects.\n";
     private static final int MAX_OWNER_BYTES = 1_024;
@@ -67,7 +67,7 @@ public final class StoreCheck {
     private final int nodeId;
     private final Supplier<ClusterImage> image;
     private final long createdNs;
-    private long retryNs = FIRST_RETRY_NS;
+    private int failures;
     private boolean hasTriedAllRequests;
 
     /// When the last check began that has tried a write; any check if the store is read-only.
@@ -93,7 +93,8 @@ public final class StoreCheck {
         this.nodeId = context.nodeId();
         this.image = shard::image;
         this.createdNs = clock.monotonicNs();
-        this.history = new CheckHistory(config.tick().toNanos() + 2 * MAX_RETRY_NS, false, createdNs, createdNs);
+        this.history = new CheckHistory(
+                config.tick().plusMillis(2L * RETRY_DELAY.maxMs()).toNanos(), false, createdNs, createdNs);
     }
 
     /// For operators: the result of the last check, or a recent refusal of a write.
@@ -145,8 +146,10 @@ public final class StoreCheck {
                             ? new Status(failure.message())
                             : new Status(""));
             history = history.after(hasPassed(), probedNs, clock.monotonicNs());
-            retryNs = status.isUsable() ? FIRST_RETRY_NS : Math.min(2 * retryNs, MAX_RETRY_NS);
-            loop.schedule(status.isUsable() ? config.tick().toNanos() : retryNs, () -> start(clusterId));
+            failures = status.isUsable() ? 0 : failures + 1;
+            loop.schedule(
+                    status.isUsable() ? config.tick().toNanos() : RETRY_DELAY.afterNs(failures),
+                    () -> start(clusterId));
         });
     }
 

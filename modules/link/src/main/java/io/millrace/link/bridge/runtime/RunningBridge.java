@@ -8,6 +8,7 @@ import io.millrace.link.bridge.amqp.AmqpException;
 import io.millrace.link.bridge.flow.Flow;
 import io.millrace.link.bridge.flow.FlowCounts;
 import io.millrace.metadata.image.Link;
+import io.millrace.model.RetryDelay;
 import io.millrace.model.link.Lag;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.LinkStatus;
@@ -32,8 +33,7 @@ final class RunningBridge implements Bridges.Running {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunningBridge.class);
     private static final long MAX_BATCH_BYTES = 512 << 10;
-    private static final long MIN_RETRY_DELAY_MS = 100;
-    private static final long MAX_RETRY_DELAY_MS = 5_000;
+    private static final RetryDelay RETRY_DELAY = new RetryDelay(100, 5_000);
     private static final long MEASURE_INTERVAL_MS = 1_000;
 
     /// An older measurement says nothing about the lag.
@@ -98,7 +98,7 @@ final class RunningBridge implements Bridges.Running {
         long batchBytes = rate == LinkSpec.UNLIMITED ? MAX_BATCH_BYTES : Math.min(rate, MAX_BATCH_BYTES);
         var limiter = new ByteRateLimiter();
         Flow flow = null;
-        long retryDelayMs = 0;
+        int failures = 0;
         long delayNs = 0;
         while (!stopped.await(delayNs, TimeUnit.NANOSECONDS)) {
             long bytesBefore = counts.bytes();
@@ -107,13 +107,13 @@ final class RunningBridge implements Bridges.Running {
                 openDirection = direction;
                 flow.step(batchBytes);
                 report(null);
-                retryDelayMs = 0;
+                failures = 0;
             } catch (IOException | RuntimeException e) {
                 if (!onFailure(e)) return;
-                retryDelayMs = Math.clamp(2 * retryDelayMs, MIN_RETRY_DELAY_MS, MAX_RETRY_DELAY_MS);
+                failures++;
             }
             delayNs = Math.max(
-                    TimeUnit.MILLISECONDS.toNanos(retryDelayMs),
+                    failures == 0 ? 0 : RETRY_DELAY.afterNs(failures),
                     limiter.delayNs(System.nanoTime(), counts.bytes() - bytesBefore, rate));
         }
     }
@@ -135,7 +135,7 @@ final class RunningBridge implements Bridges.Running {
     }
 
     private void monitor() throws InterruptedException {
-        while (!stopped.await(sample == null ? MIN_RETRY_DELAY_MS : MEASURE_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+        while (!stopped.await(sample == null ? RETRY_DELAY.firstMs() : MEASURE_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
             var direction = openDirection;
             if (direction == null) continue;
             try {
