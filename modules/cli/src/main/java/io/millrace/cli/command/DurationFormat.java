@@ -1,6 +1,6 @@
 package io.millrace.cli.command;
 
-import io.millrace.client.offset.DurationText;
+import io.millrace.model.DurationText;
 import java.time.Duration;
 import java.util.regex.Pattern;
 

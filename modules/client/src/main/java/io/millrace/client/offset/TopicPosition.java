@@ -1,5 +1,6 @@
 package io.millrace.client.offset;
 
+import io.millrace.model.DurationText;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.millrace.client.storage;
 
-import io.millrace.client.offset.DurationText;
+import io.millrace.model.DurationText;
 import io.millrace.model.storage.StorageAnswer;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;

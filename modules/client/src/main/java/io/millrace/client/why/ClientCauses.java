@@ -3,8 +3,8 @@ package io.millrace.client.why;
 import static io.millrace.client.why.Phrases.argument;
 
 import io.millrace.client.KafkaSession;
-import io.millrace.client.offset.DurationText;
 import io.millrace.metadata.quota.QuotaType;
+import io.millrace.model.DurationText;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.activity.ClientError;

@@ -4,7 +4,7 @@ import static io.millrace.client.why.Phrases.argument;
 
 import io.millrace.client.KafkaSession;
 import io.millrace.client.group.GroupDescription;
-import io.millrace.client.offset.DurationText;
+import io.millrace.model.DurationText;
 import io.millrace.model.activity.ClientReport;
 import io.millrace.model.activity.GroupEvent;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.millrace.client.why;
 import static io.millrace.client.why.Phrases.argument;
 
 import io.millrace.client.cluster.TransactionList;
-import io.millrace.client.offset.DurationText;
+import io.millrace.model.DurationText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.model.record;
 
+import io.millrace.model.DurationText;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// headers with the same name, the last one counts.
 public sealed interface DueTime {
 
-    /// The header with a [HeaderDuration], which begins when the broker gets the record.
+    /// The header with a [DurationText], which begins when the broker gets the record.
     String AFTER = "deliver-after";
 
     /// The header with a time: milliseconds since 1970, or ISO 8601 such as `2027-01-31T18:00:00Z`.
@@ -68,8 +69,9 @@ public sealed interface DueTime {
                     ? new Invalid("the header %s is '%s', not a time such as 2027-01-31T18:00:00Z".formatted(AT, at))
                     : at(timeMs, nowMs);
         }
-        long delayMs =
-                after == null ? defaultDelayMs : HeaderDuration.parse(after).orElse(-1);
+        long delayMs = after == null
+                ? defaultDelayMs
+                : DurationText.parseHeaderMs(after).orElse(-1L);
         if (delayMs < 0)
             return new Invalid("the header %s is '%s', not a duration such as 30m".formatted(AFTER, after));
         return delayMs == 0 ? new Now() : at(nowMs + delayMs, nowMs);

@@ -2,6 +2,7 @@ package io.millrace.model.record;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.millrace.model.DurationText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -11,7 +12,7 @@ import java.util.regex.Pattern;
 /// The time begins when the leader gets the record. Mostly its timestamp says when that was. If not, the leader
 /// adds the header [#ARRIVED_AT]. A header with an invalid value counts as missing: it must not stop a group.
 public final class TimeToLive {
-    /// The header with a [HeaderDuration], which replaces the time to live of the topic.
+    /// The header with a [DurationText], which replaces the time to live of the topic.
     public static final String EXPIRE_AFTER = "expire-after";
 
     /// The header with the time of the arrival and the timestamp of the record, in milliseconds since 1970 and
@@ -65,7 +66,7 @@ public final class TimeToLive {
         if (ttlMs < 0) return NEVER;
         var own = text(record, EXPIRE_AFTER);
         long ofTopic = ttlMs == 0 ? NEVER : ttlMs;
-        return own.isEmpty() ? ofTopic : HeaderDuration.parse(own).orElse(ofTopic);
+        return own.isEmpty() ? ofTopic : DurationText.parseHeaderMs(own).orElse(ofTopic);
     }
 
     /// When the leader got the record, as far as the record says; negative if it has no timestamp.

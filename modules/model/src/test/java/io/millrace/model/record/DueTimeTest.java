@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +38,25 @@ class DueTimeTest {
         assertEquals(new DueTime.At(7), read(5, "deliver-at", "7"));
         var time = "2027-01-31T18:00:00+01:00";
         assertEquals(new DueTime.At(Instant.parse("2027-01-31T17:00:00Z").toEpochMilli()), read(5, "deliver-at", time));
+    }
+
+    @Test
+    void aHeaderTakesTheDurationsOfOptions() {
+        Map.of(
+                        "1h30m",
+                        5_400_000L,
+                        "1w",
+                        604_800_000L,
+                        "1m5ms",
+                        60_005L,
+                        "9999999999",
+                        9_999_999_999L,
+                        "9999999999ms",
+                        9_999_999_999L)
+                .forEach((text, ms) -> assertEquals(new DueTime.At(NOW + ms), read(0, "deliver-after", text)));
+        for (var text : List.of("1h30", "1h 30m", "x1h", "9999999999w9999999999w"))
+            assertInvalid(
+                    "the header deliver-after is '" + text + "', not a duration such as 30m", "deliver-after", text);
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.millrace.queue.delivery;
 
 import io.millrace.coordinator.delivery.RecordTraits;
+import io.millrace.model.DurationText;
 import io.millrace.model.IgnoredHeader;
 import io.millrace.model.record.DueTime;
-import io.millrace.model.record.HeaderDuration;
 import io.millrace.model.record.LogRecord;
 import io.millrace.model.record.TimeToLive;
 import java.nio.ByteBuffer;
@@ -61,8 +61,8 @@ final class DeliveryHeaders {
                 }
                 case TimeToLive.EXPIRE_AFTER -> {
                     if (settings.ttlMs() < 0) ignored.add(IgnoredHeader.TTL_OFF);
-                    else if (HeaderDuration.parse(text(record, header.key())).isEmpty())
-                        ignored.add(IgnoredHeader.INVALID_TTL);
+                    else if (DurationText.parseHeaderMs(text(record, header.key()))
+                            .isEmpty()) ignored.add(IgnoredHeader.INVALID_TTL);
                 }
                 case DueTime.AFTER, DueTime.AT, DueTime.CANCEL -> {
                     if (isDelayIgnored(record, settings, wallMs)) ignored.add(IgnoredHeader.NOT_DELAYED);

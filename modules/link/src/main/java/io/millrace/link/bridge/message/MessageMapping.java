@@ -1,11 +1,11 @@
 package io.millrace.link.bridge.message;
 
-import io.millrace.client.offset.DurationText;
 import io.millrace.client.produce.NewMessage;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.json.JsonValue;
 import io.millrace.json.JsonValue.JsonObject;
 import io.millrace.json.JsonValues;
+import io.millrace.model.DurationText;
 import io.millrace.model.link.BridgeHeaders;
 import io.millrace.model.record.TimeToLive;
 import java.math.BigInteger;

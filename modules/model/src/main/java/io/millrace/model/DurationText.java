@@ -1,24 +1,36 @@
-package io.millrace.client.offset;
+package io.millrace.model;
 
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Reads durations with units: `500ms`, `10s`, `1h30m`, `2d`, `1w`.
+/// The durations in options and in the headers of records: `500ms`, `10s`, `1h30m`, `2d`, `1w`.
 public final class DurationText {
 
-    private static final Pattern UNIT_PATTERN = Pattern.compile("(\\d{1,9})(ms|s|m|h|d|w)");
-    private static final Pattern DURATION_PATTERN = Pattern.compile("(?:\\d{1,9}(?:ms|s|m|h|d|w))+");
+    private static final Pattern PART = Pattern.compile("\\G(\\d{1,10})(ms|s|m|h|d|w)");
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,10}");
+
+    /// Longer durations are invalid, so that adding a duration to a time cannot overflow.
+    private static final Duration MAX = Duration.ofMillis(Long.MAX_VALUE / 2);
 
     private DurationText() {}
 
     /// Empty if the text is not a duration.
     public static Optional<Duration> parse(String text) {
-        if (!DURATION_PATTERN.matcher(text).matches()) return Optional.empty();
         var sum = Duration.ZERO;
-        var part = UNIT_PATTERN.matcher(text);
-        while (part.find()) sum = sum.plus(unit(part.group(2)).multipliedBy(Long.parseLong(part.group(1))));
-        return Optional.of(sum);
+        for (var part = PART.matcher(text); part.find(); ) {
+            sum = sum.plus(unit(part.group(2)).multipliedBy(Long.parseLong(part.group(1))));
+            if (sum.compareTo(MAX) > 0) break;
+            if (part.end() == text.length()) return Optional.of(sum);
+        }
+        return Optional.empty();
+    }
+
+    /// As [#parse], in milliseconds. In a header, a number without a unit is in milliseconds too.
+    public static Optional<Long> parseHeaderMs(String text) {
+        return NUMBER.matcher(text).matches()
+                ? Optional.of(Long.parseLong(text))
+                : parse(text).map(Duration::toMillis);
     }
 
     private static Duration unit(String name) {
