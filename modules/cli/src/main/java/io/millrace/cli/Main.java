@@ -32,7 +32,7 @@ import io.millrace.cli.storage.StorageCommands;
 import io.millrace.cli.topic.TopicCommands;
 import io.millrace.cli.txn.TxnCommands;
 import io.millrace.cli.user.UserCommands;
-import io.millrace.model.UnreadableText;
+import io.millrace.model.ArgumentEncoding;
 import io.millrace.model.system.Errno;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
@@ -62,7 +62,7 @@ public final class Main {
         var context = CommandContext.ofProcess();
         configureLogging(isDebug(context, args));
         var encoding = Charset.forName(System.getProperty("sun.jnu.encoding", "UTF-8"));
-        var unreadable = UnreadableText.explain(List.of(args), encoding);
+        var unreadable = ArgumentEncoding.explain(List.of(args), encoding);
         if (unreadable.isPresent()) {
             context.err().println("millrace: " + unreadable.get());
             System.exit(ExitCode.USAGE);

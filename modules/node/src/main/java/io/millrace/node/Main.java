@@ -1,6 +1,6 @@
 package io.millrace.node;
 
-import io.millrace.model.UnreadableText;
+import io.millrace.model.ArgumentEncoding;
 import io.millrace.node.logging.StderrLogProvider;
 import io.millrace.node.startup.StartupException;
 import java.nio.charset.Charset;
@@ -46,7 +46,7 @@ public final class Main {
         } catch (InvalidPathException e) {
             LoggerFactory.getLogger(Main.class).debug("a path cannot be used", e);
             System.err.println("millrace: "
-                    + UnreadableText.explain(List.of(e.getInput()), localeEncoding())
+                    + ArgumentEncoding.explain(List.of(e.getInput()), localeEncoding())
                             .orElseGet(() -> "'%s' is not a path: %s".formatted(e.getInput(), e.getReason())));
             return 2;
         } catch (RuntimeException e) {
@@ -56,7 +56,7 @@ public final class Main {
     }
 
     private static void requireReadable(List<String> options) throws StartupException {
-        var problem = UnreadableText.explain(options, localeEncoding());
+        var problem = ArgumentEncoding.explain(options, localeEncoding());
         if (problem.isPresent()) throw StartupException.usage(problem.get());
     }
 

@@ -4,9 +4,9 @@ import io.millrace.model.record.RecordBatch;
 import io.millrace.net.Loop;
 import io.millrace.replica.FollowerState.Action;
 import io.millrace.rpc.FetchedPartition;
+import io.millrace.rpc.FollowerReport;
 import io.millrace.rpc.PushedPartition;
 import io.millrace.rpc.ReplicationStream;
-import io.millrace.rpc.StreamReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -73,7 +73,7 @@ final class PushReceiver implements ReplicationStream.Listener {
     private final Map<FollowerState, Subscription> byFollower = new LinkedHashMap<>();
 
     /// Reported at the end of the event loop iteration.
-    private List<StreamReport.Change> changes = new ArrayList<>();
+    private List<FollowerReport.Change> changes = new ArrayList<>();
 
     private @Nullable ReplicationStream stream;
     private Loop.@Nullable Timer heartbeatTimer;
@@ -106,7 +106,7 @@ final class PushReceiver implements ReplicationStream.Listener {
         var subscription = new Subscription(nextNumber++, follower);
         byNumber.put(subscription.number, subscription);
         byFollower.put(follower, subscription);
-        report(new StreamReport.Subscribe(subscription.number, follower.fetchPosition(MAX_PARTITION_BYTES)));
+        report(new FollowerReport.Subscribe(subscription.number, follower.fetchPosition(MAX_PARTITION_BYTES)));
     }
 
     @Override
@@ -161,7 +161,7 @@ final class PushReceiver implements ReplicationStream.Listener {
         var subscription = byFollower.remove(follower);
         if (subscription == null) return;
         byNumber.remove(subscription.number);
-        report(new StreamReport.Unsubscribe(subscription.number));
+        report(new FollowerReport.Unsubscribe(subscription.number));
     }
 
     /// More records of a follower may be durable, or its new log start. Does nothing when it is not subscribed.
@@ -172,10 +172,10 @@ final class PushReceiver implements ReplicationStream.Listener {
         long logStart = follower.logStart();
         if (durable == null && logStart == subscription.reportedLogStart) return;
         subscription.reportedLogStart = logStart;
-        report(new StreamReport.Progress(subscription.number, durable == null ? -1 : durable.end(), logStart));
+        report(new FollowerReport.Progress(subscription.number, durable == null ? -1 : durable.end(), logStart));
     }
 
-    private void report(StreamReport.Change change) {
+    private void report(FollowerReport.Change change) {
         if (changes.isEmpty()) loop.atIterationEnd(this::sendReport);
         changes.add(change);
     }
@@ -185,7 +185,7 @@ final class PushReceiver implements ReplicationStream.Listener {
         changes = new ArrayList<>();
         // a partition that was closed in this iteration reports again when it is open
         reported.removeIf(
-                change -> change instanceof StreamReport.Progress && !byNumber.containsKey(change.subscription()));
+                change -> change instanceof FollowerReport.Progress && !byNumber.containsKey(change.subscription()));
         if (stream != null && !reported.isEmpty()) stream.report(reported);
     }
 

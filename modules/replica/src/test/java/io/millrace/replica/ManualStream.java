@@ -3,9 +3,9 @@ package io.millrace.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.millrace.rpc.FollowerReport;
 import io.millrace.rpc.PushedPartition;
 import io.millrace.rpc.ReplicationStream;
-import io.millrace.rpc.StreamReport;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.List;
 final class ManualStream implements ReplicationStream {
 
     private final ReplicationStream.Listener listener;
-    private final List<StreamReport.Change> changes = new ArrayList<>();
+    private final List<FollowerReport.Change> changes = new ArrayList<>();
     private int pendingHeartbeats;
     private boolean isClosed;
 
@@ -38,7 +38,7 @@ final class ManualStream implements ReplicationStream {
     }
 
     /// What was reported since the last call.
-    List<StreamReport.Change> takeChanges() {
+    List<FollowerReport.Change> takeChanges() {
         var taken = List.copyOf(changes);
         changes.clear();
         return taken;
@@ -51,7 +51,7 @@ final class ManualStream implements ReplicationStream {
     }
 
     @Override
-    public void report(List<StreamReport.Change> reported) {
+    public void report(List<FollowerReport.Change> reported) {
         assertFalse(isClosed);
         changes.addAll(reported);
     }

@@ -37,7 +37,7 @@ public enum PeerApi {
     SAMPLED_METRICS(20023),
     /// Opens a [ReplicationStream] on this connection, or shows that it is still open.
     STREAM_HEARTBEAT(20024),
-    /// A [StreamReport] of a follower. One-way: there is no response.
+    /// A [FollowerReport] of a follower. One-way: there is no response.
     STREAM_REPORT(20025),
 
     /// How far the logs of a node go, for the partitions without a leader.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /// @param <R> the records: in a file at the leader, in memory at the follower
 public sealed interface PushedPartition<R> {
 
-    /// The number of [StreamReport.Subscribe].
+    /// The number of [FollowerReport.Subscribe].
     long subscription();
 
     /// The follower's log matches the leader's, and continues with these records.

@@ -38,8 +38,8 @@ public final class RemoteReplicationStream implements ReplicationStream {
     }
 
     @Override
-    public void report(List<StreamReport.Change> changes) {
-        var report = new StreamReport(unacknowledgedFrames, changes);
+    public void report(List<FollowerReport.Change> changes) {
+        var report = new FollowerReport(unacknowledgedFrames, changes);
         unacknowledgedFrames = 0;
         unacknowledgedBytes = 0;
         channel.sendOneWay(report.encode(RpcHeader.newRequest(PeerApi.STREAM_REPORT, report.sizeBytes()))

@@ -28,7 +28,7 @@ public interface ReplicationStream {
 
     /// Sends changes in one message, which also acknowledges the frames received so far. Only after the first
     /// [Listener#onHeartbeat].
-    void report(List<StreamReport.Change> changes);
+    void report(List<FollowerReport.Change> changes);
 
     /// Closes the connection, without a call of the listener.
     void close();

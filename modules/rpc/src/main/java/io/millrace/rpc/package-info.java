@@ -23,7 +23,7 @@
 /// - Replication: [LeaderEndpoint], [RemoteLeaderEndpoint], [FetchPosition], [FetchResult], [FetchedPartition],
 ///   [DurableOffset], [ProducerSnapshotField], [PurgePointField], [SegmentAgeField]
 /// - Pushed replication: [ReplicationStream], [RemoteReplicationStream], [PushMessage], [PushedPartition],
-///   [StreamReport], [PushListener]
+///   [FollowerReport], [PushListener]
 ///
 /// Read [PeerServer] and [RpcChannel] first.
 @NullMarked

@@ -40,7 +40,7 @@ class RemoteReplicationStreamTest {
     private final TestNode leader = new TestNode(2);
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final Queue<Heartbeat> heartbeats = new ConcurrentLinkedQueue<>();
-    private final Queue<StreamReport> reports = new ConcurrentLinkedQueue<>();
+    private final Queue<FollowerReport> reports = new ConcurrentLinkedQueue<>();
     private final AtomicInteger closedConnections = new AtomicInteger();
     private final ReplicationStream stream =
             new RemoteReplicationStream(follower.channelTo(leader), BROKER_EPOCH, new Recorder());
@@ -70,7 +70,7 @@ class RemoteReplicationStreamTest {
             return Promise.completed(ByteBuffer.allocate(0));
         });
         leader.server.registerHandler(PeerApi.STREAM_REPORT, (_, body) -> {
-            reports.add(StreamReport.decode(body));
+            reports.add(FollowerReport.decode(body));
             return Promise.completed(ByteBuffer.allocate(0));
         });
         roundTrip();
@@ -127,11 +127,11 @@ class RemoteReplicationStreamTest {
 
     @Test
     void aReportAcknowledgesTheFramesSinceTheLastReport() throws InterruptedException {
-        List<StreamReport.Change> changes = List.of(new StreamReport.Progress(0, 1, 0));
+        List<FollowerReport.Change> changes = List.of(new FollowerReport.Progress(0, 1, 0));
         push(3, 100);
         for (int i = 0; i < 2; i++) follower.loop().execute(() -> stream.report(changes));
         roundTrip();
-        assertEquals(List.of(new StreamReport(3, changes), new StreamReport(0, changes)), List.copyOf(reports));
+        assertEquals(List.of(new FollowerReport(3, changes), new FollowerReport(0, changes)), List.copyOf(reports));
     }
 
     @ParameterizedTest
@@ -141,7 +141,7 @@ class RemoteReplicationStreamTest {
         push(frames - 1, recordBytes);
         assertEquals(List.of(), List.copyOf(reports));
         push(2, recordBytes);
-        assertEquals(List.of(new StreamReport(frames, List.of())), List.copyOf(reports));
+        assertEquals(List.of(new FollowerReport(frames, List.of())), List.copyOf(reports));
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The bytes of [PushMessage] and [StreamReport], which nodes of different releases exchange.
+/// The bytes of [PushMessage] and [FollowerReport], which nodes of different releases exchange.
 class StreamFormatsTest {
 
     private static final String PUSHED = """
@@ -32,13 +32,13 @@ class StreamFormatsTest {
                                       0000000000000006 0000000000000005
             aabb cc""";
 
-    private static final StreamReport REPORT = new StreamReport(
+    private static final FollowerReport REPORT = new FollowerReport(
             3,
             List.of(
-                    new StreamReport.Subscribe(
+                    new FollowerReport.Subscribe(
                             1, new FetchPosition(new PartitionId(new Uuid(2, 3), 4), 9, 5, 7, 6, 256)),
-                    new StreamReport.Progress(2, -1, 8),
-                    new StreamReport.Unsubscribe(3)));
+                    new FollowerReport.Progress(2, -1, 8),
+                    new FollowerReport.Unsubscribe(3)));
 
     private static final String REPORTED = """
             00000003
@@ -97,7 +97,7 @@ class StreamFormatsTest {
         assertEquals(
                 hex(REPORTED),
                 REPORT.encode(ByteBuffer.allocate(REPORT.sizeBytes())).rewind());
-        assertEquals(REPORT, StreamReport.decode(hex(REPORTED)));
+        assertEquals(REPORT, FollowerReport.decode(hex(REPORTED)));
     }
 
     @Test
@@ -106,17 +106,17 @@ class StreamFormatsTest {
         for (int size = 0; size <= REPORT.sizeBytes(); size++) {
             var body = hex(REPORTED).limit(size);
             int changes = boundaries.indexOf(size);
-            if (changes < 0) assertThrows(IllegalArgumentException.class, () -> StreamReport.decode(body));
+            if (changes < 0) assertThrows(IllegalArgumentException.class, () -> FollowerReport.decode(body));
             else
                 assertEquals(
                         REPORT.changes().subList(0, changes),
-                        StreamReport.decode(body).changes());
+                        FollowerReport.decode(body).changes());
         }
     }
 
     @Test
     void aReportWithAnUnknownChangeIsMalformed() {
         var body = hex("00000000 0000000000000001 03");
-        assertThrows(IllegalArgumentException.class, () -> StreamReport.decode(body));
+        assertThrows(IllegalArgumentException.class, () -> FollowerReport.decode(body));
     }
 }

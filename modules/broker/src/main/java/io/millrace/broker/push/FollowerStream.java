@@ -6,8 +6,8 @@ import io.millrace.net.Connection;
 import io.millrace.net.OutboundFrame;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
+import io.millrace.rpc.FollowerReport;
 import io.millrace.rpc.PushMessage;
-import io.millrace.rpc.StreamReport;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,7 +42,7 @@ final class FollowerStream {
         this.pushedBytes = pushedBytes;
     }
 
-    void onReport(StreamReport report) {
+    void onReport(FollowerReport report) {
         if (report.receivedFrames() > unacknowledged.size())
             throw new IllegalArgumentException("node " + node + " acknowledges frames that were not sent");
         for (int i = 0; i < report.receivedFrames(); i++) {
@@ -51,9 +51,9 @@ final class FollowerStream {
         }
         for (var change : report.changes()) {
             var pusher = switch (change) {
-                case StreamReport.Subscribe(long number, var position) -> assign(number, position.partition());
-                case StreamReport.Progress(long number, long _, long _) -> bySubscription.get(number);
-                case StreamReport.Unsubscribe(long number) -> bySubscription.remove(number);
+                case FollowerReport.Subscribe(long number, var position) -> assign(number, position.partition());
+                case FollowerReport.Progress(long number, long _, long _) -> bySubscription.get(number);
+                case FollowerReport.Unsubscribe(long number) -> bySubscription.remove(number);
             };
             if (pusher == null) throw new IllegalArgumentException("unknown subscription in " + change);
             runOn(pusher, () -> pusher.apply(change));

@@ -5,8 +5,8 @@ import io.millrace.model.metrics.Metrics;
 import io.millrace.model.metrics.Metrics.Counter;
 import io.millrace.net.Connection;
 import io.millrace.replica.Shards;
+import io.millrace.rpc.FollowerReport;
 import io.millrace.rpc.RpcCaller;
-import io.millrace.rpc.StreamReport;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,7 +46,7 @@ public final class PushHandler {
     public Promise<ByteBuffer> onReport(RpcCaller caller, ByteBuffer body) {
         var stream = streams.get(caller.connection());
         if (stream == null) throw new IllegalArgumentException("a report before the stream was opened");
-        stream.onReport(StreamReport.decode(body));
+        stream.onReport(FollowerReport.decode(body));
         return EMPTY;
     }
 }

@@ -3,10 +3,10 @@ package io.millrace.broker.push;
 import io.millrace.net.Loop;
 import io.millrace.net.OutboundFrame.FileRegion;
 import io.millrace.replica.Shard;
+import io.millrace.rpc.FollowerReport;
 import io.millrace.rpc.PushMessage;
 import io.millrace.rpc.PushedPartition;
 import io.millrace.rpc.ReplicationStream;
-import io.millrace.rpc.StreamReport;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -55,19 +55,19 @@ final class ShardPusher {
         return owner;
     }
 
-    void apply(StreamReport.Change change) {
+    void apply(FollowerReport.Change change) {
         // null also if this leader has ended the subscription, and the follower does not know that yet
         var subscription = subscriptions.get(change.subscription());
         switch (change) {
-            case StreamReport.Subscribe request -> {
+            case FollowerReport.Subscribe request -> {
                 var added = new Subscription(owner, node, brokerEpoch, request, this::onChange);
                 subscriptions.put(request.subscription(), added);
                 onChange(added);
             }
-            case StreamReport.Progress progress -> {
+            case FollowerReport.Progress progress -> {
                 if (subscription != null) subscription.onProgress(progress);
             }
-            case StreamReport.Unsubscribe _ -> {
+            case FollowerReport.Unsubscribe _ -> {
                 if (subscription != null) remove(subscription);
             }
         }

@@ -7,8 +7,8 @@ import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.Shard;
 import io.millrace.rpc.DurableOffset;
+import io.millrace.rpc.FollowerReport;
 import io.millrace.rpc.PushedPartition;
-import io.millrace.rpc.StreamReport;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,11 @@ final class Subscription {
 
     /// @param listener notified once after each [#next], when there is more to push
     Subscription(
-            Shard owner, int node, long brokerEpoch, StreamReport.Subscribe request, Consumer<Subscription> listener) {
+            Shard owner,
+            int node,
+            long brokerEpoch,
+            FollowerReport.Subscribe request,
+            Consumer<Subscription> listener) {
         var position = request.position();
         this.owner = owner;
         this.number = request.subscription();
@@ -78,7 +82,7 @@ final class Subscription {
                 leader.reader().epochOf(endOffset - 1));
     }
 
-    void onProgress(StreamReport.Progress progress) {
+    void onProgress(FollowerReport.Progress progress) {
         if (partition == null || partition.checkLeaderEpoch(follower.leaderEpoch()) != Errors.NONE) return;
         if (progress.logStartOffset() != followerLogStart) {
             followerLogStart = progress.logStartOffset();

@@ -23,10 +23,10 @@ import io.millrace.rpc.PushedPartition.Ended;
 import io.millrace.rpc.PushedPartition.Records;
 import io.millrace.rpc.ReplicationStream;
 import io.millrace.rpc.RpcCaller;
-import io.millrace.rpc.StreamReport;
-import io.millrace.rpc.StreamReport.Progress;
-import io.millrace.rpc.StreamReport.Subscribe;
-import io.millrace.rpc.StreamReport.Unsubscribe;
+import io.millrace.rpc.FollowerReport;
+import io.millrace.rpc.FollowerReport.Progress;
+import io.millrace.rpc.FollowerReport.Subscribe;
+import io.millrace.rpc.FollowerReport.Unsubscribe;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -100,13 +100,13 @@ class PushTest {
         return new Records<>(partition, null, end, highWatermark, 0, purgePoint(partition));
     }
 
-    private void report(StreamReport.Change... changes) {
-        stream.onReport(new StreamReport(0, List.of(changes)));
+    private void report(FollowerReport.Change... changes) {
+        stream.onReport(new FollowerReport(0, List.of(changes)));
         fixture.runAll();
     }
 
     private void acknowledge(int frames) {
-        stream.onReport(new StreamReport(frames, List.of()));
+        stream.onReport(new FollowerReport(frames, List.of()));
         fixture.runAll();
     }
 
@@ -164,7 +164,7 @@ class PushTest {
     void aPartitionIsReadOnItsLoopAndSentOnTheLoopOfTheConnection() throws IOException {
         createOrders(2);
         fixture.runAll();
-        stream.onReport(new StreamReport(0, List.of(new Subscribe(1, at(1, 0, 1, MAX_BYTES)))));
+        stream.onReport(new FollowerReport(0, List.of(new Subscribe(1, at(1, 0, 1, MAX_BYTES)))));
         fixture.loops.getFirst().runTurn();
         assertEquals(0, fixture.orders(1).listenerCount());
         fixture.loops.getLast().runTurn();

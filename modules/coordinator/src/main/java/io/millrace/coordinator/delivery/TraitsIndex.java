@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// The unfinished records of a partition up to where the log was looked at, and which of them are
-/// [ready][TraitsPage]. The records of a key are linked in their order.
+/// [ready][OrderedRecordsPage]. The records of a key are linked in their order.
 ///
 /// A record becomes the first of its key only when the end of its predecessor is stored. Otherwise the next leader
 /// could deliver the predecessor again, after the record.
 final class TraitsIndex implements RecordObserver {
     /// By their base offset.
-    private final TreeMap<Long, TraitsPage> pages = new TreeMap<>();
+    private final TreeMap<Long, OrderedRecordsPage> pages = new TreeMap<>();
 
     private final LastOfKeys lastOfKeys = new LastOfKeys();
 
@@ -30,7 +30,7 @@ final class TraitsIndex implements RecordObserver {
     private long pageBytes;
 
     private interface Action {
-        void run(TraitsPage page, int index);
+        void run(OrderedRecordsPage page, int index);
     }
 
     /// Adds a record that has not ended, after all others.
@@ -39,16 +39,16 @@ final class TraitsIndex implements RecordObserver {
         if (page != null && page.hasRoomFor(record.offset())) {
             pageBytes -= page.sizeBytes();
         } else {
-            page = new TraitsPage(record.offset());
+            page = new OrderedRecordsPage(record.offset());
             pages.put(record.offset(), page);
         }
         int index = page.add(record);
         pageBytes += page.sizeBytes();
         long previous =
                 record.key() == RecordTraits.NO_KEY ? LastOfKeys.NONE : lastOfKeys.put(record.key(), record.offset());
-        if (previous == LastOfKeys.NONE) set(page, index, TraitsPage.FIRST_OF_KEY, true);
+        if (previous == LastOfKeys.NONE) set(page, index, OrderedRecordsPage.FIRST_OF_KEY, true);
         else link(previous, record.offset());
-        if (isAvailable) set(page, index, TraitsPage.AVAILABLE, true);
+        if (isAvailable) set(page, index, OrderedRecordsPage.AVAILABLE, true);
     }
 
     private void link(long previous, long next) {
@@ -56,17 +56,17 @@ final class TraitsIndex implements RecordObserver {
         page.setNextOfKey(page.indexOf(previous), next);
     }
 
-    private TraitsPage pageOf(long offset) {
+    private OrderedRecordsPage pageOf(long offset) {
         return Objects.requireNonNull(pages.floorEntry(offset)).getValue();
     }
 
     /// In the order of their offsets.
-    Collection<TraitsPage> pages() {
+    Collection<OrderedRecordsPage> pages() {
         return pages.values();
     }
 
     /// The pages that may have records from `first` to `end`.
-    Collection<TraitsPage> pages(long first, long end) {
+    Collection<OrderedRecordsPage> pages(long first, long end) {
         return pages.subMap(Objects.requireNonNullElse(pages.floorKey(first), first), end)
                 .values();
     }
@@ -82,19 +82,19 @@ final class TraitsIndex implements RecordObserver {
 
     @Override
     public void onAvailable(long first, long end) {
-        forEach(first, end, (page, index) -> set(page, index, TraitsPage.AVAILABLE, true));
+        forEach(first, end, (page, index) -> set(page, index, OrderedRecordsPage.AVAILABLE, true));
     }
 
     @Override
     public void onUnavailable(long first, long end) {
-        forEach(first, end, (page, index) -> set(page, index, TraitsPage.AVAILABLE, false));
+        forEach(first, end, (page, index) -> set(page, index, OrderedRecordsPage.AVAILABLE, false));
     }
 
     @Override
     public void onEnded(long first, long end) {
         var last = pages.lastEntry();
         if (last == null || last.getValue().offset(last.getValue().size() - 1) < first) return;
-        forEach(first, end, (page, index) -> set(page, index, TraitsPage.ENDED, true));
+        forEach(first, end, (page, index) -> set(page, index, OrderedRecordsPage.ENDED, true));
         boolean continuesLast = !ended.isEmpty() && ended.getLast().end() == first;
         ended.add(new OffsetRange(continuesLast ? ended.removeLast().first() : first, end));
     }
@@ -107,7 +107,7 @@ final class TraitsIndex implements RecordObserver {
 
     @Override
     public void onChangesStored() {
-        var shrunk = new LinkedHashSet<TraitsPage>();
+        var shrunk = new LinkedHashSet<OrderedRecordsPage>();
         for (var range : storing) forEach(range.first(), range.end(), (page, index) -> settle(page, index, shrunk));
         storing.clear();
         for (var page : shrunk) {
@@ -121,27 +121,27 @@ final class TraitsIndex implements RecordObserver {
     /// Removes the record if it is the first of its key, and then all settled records that follow it directly.
     ///
     /// @param shrunk gets the pages from which records are removed
-    private void settle(TraitsPage settledPage, int settledIndex, Set<TraitsPage> shrunk) {
+    private void settle(OrderedRecordsPage settledPage, int settledIndex, Set<OrderedRecordsPage> shrunk) {
         var page = settledPage;
         int index = settledIndex;
-        set(page, index, TraitsPage.SETTLED, true);
-        while (page.has(index, TraitsPage.FIRST_OF_KEY)
-                && page.has(index, TraitsPage.SETTLED)
-                && !page.has(index, TraitsPage.REMOVED)) {
-            set(page, index, TraitsPage.REMOVED, true);
+        set(page, index, OrderedRecordsPage.SETTLED, true);
+        while (page.has(index, OrderedRecordsPage.FIRST_OF_KEY)
+                && page.has(index, OrderedRecordsPage.SETTLED)
+                && !page.has(index, OrderedRecordsPage.REMOVED)) {
+            set(page, index, OrderedRecordsPage.REMOVED, true);
             shrunk.add(page);
             long next = page.nextOfKey(index);
-            if (next == TraitsPage.NO_NEXT) {
+            if (next == OrderedRecordsPage.NO_NEXT) {
                 if (page.key(index) != RecordTraits.NO_KEY) lastOfKeys.remove(page.key(index));
                 return;
             }
             page = pageOf(next);
             index = page.indexOf(next);
-            set(page, index, TraitsPage.FIRST_OF_KEY, true);
+            set(page, index, OrderedRecordsPage.FIRST_OF_KEY, true);
         }
     }
 
-    private void set(TraitsPage page, int index, int flag, boolean isSet) {
+    private void set(OrderedRecordsPage page, int index, int flag, boolean isSet) {
         readyCount += page.set(index, flag, isSet);
     }
 

@@ -24,7 +24,7 @@ final class DelayLog {
     private final DelayQueue.Dependencies dependencies;
     private final Partition partition;
     private final Runnable onFailure;
-    /// In the order of their offsets. [QueueQueries] has one task at a time.
+    /// In the order of their offsets. [DelayQueueQueries] has one task at a time.
     private final ArrayDeque<Task> tasks = new ArrayDeque<>();
 
     private long appliedEnd = -1;

@@ -51,7 +51,7 @@ final class DelayQueue {
     private final Shard shard;
     private final Partition partition;
     private final DelayLog log;
-    private final QueueQueries queries;
+    private final DelayQueueQueries queries;
     private final DueBatchWriter writer;
     private final DueBatchSender sender;
     private final Clock clock;
@@ -104,7 +104,7 @@ final class DelayQueue {
                 ^ topic.getLeastSignificantBits()
                 ^ ((long) partition.id().index() << 48);
         this.schedule = new DelaySchedule(logId, dependencies.memory());
-        this.queries = new QueueQueries(schedule, log, clock);
+        this.queries = new DelayQueueQueries(schedule, log, clock);
         this.leaderEpoch = partition.leaderEpoch();
         this.nextOffset = partition.logStartOffset();
     }
@@ -118,7 +118,7 @@ final class DelayQueue {
 
     /// Counts, lists or purges the records of a topic.
     Promise<DelayedAnswer> ask(Uuid topicId, DelayedQuery query) {
-        return isInvalid ? Promise.completed(QueueQueries.INVALID_LOG) : queries.ask(topicId, query);
+        return isInvalid ? Promise.completed(DelayQueueQueries.INVALID_LOG) : queries.ask(topicId, query);
     }
 
     /// Whether it takes no more records, because too many keys are cancelled.
@@ -135,7 +135,7 @@ final class DelayQueue {
         if (timer != null) timer.cancel();
         schedule.close();
         log.close();
-        queries.refuseAll(QueueQueries.NOT_READY);
+        queries.refuseAll(DelayQueueQueries.NOT_READY);
         onClosed.run();
     }
 
@@ -225,7 +225,7 @@ final class DelayQueue {
                 offset,
                 cause.getMessage());
         isInvalid = true;
-        queries.refuseAll(QueueQueries.INVALID_LOG);
+        queries.refuseAll(DelayQueueQueries.INVALID_LOG);
         earliestDueMs = Math.min(schedule.earliestDueMs(), clock.wallMs());
     }
 

@@ -58,7 +58,7 @@ public final class DelayedQueries {
             return logs.filter(found -> found.partition(question.log()).isPresent())
                     .map(found ->
                             askQueue(caller, new PartitionId(found.id(), question.log()), topic.id(), question.query()))
-                    .orElseGet(() -> Promise.completed(QueueQueries.NOT_READY));
+                    .orElseGet(() -> Promise.completed(DelayQueueQueries.NOT_READY));
         var answers = logs.stream()
                 .flatMap(found -> logsOf(topic, found))
                 .map(log ->
@@ -112,8 +112,8 @@ public final class DelayedQueries {
                 caller,
                 _ -> queues.apply(log)
                         .map(queue -> queue.ask(topicId, query))
-                        .orElseGet(() -> Promise.completed(QueueQueries.NOT_READY)),
-                () -> QueueQueries.NOT_READY);
+                        .orElseGet(() -> Promise.completed(DelayQueueQueries.NOT_READY)),
+                () -> DelayQueueQueries.NOT_READY);
     }
 
     private static DelayedAnswer combine(DelayedQuery query, List<DelayedAnswer> answers) {

@@ -22,11 +22,11 @@ final class BacklogCount {
     private static final int MAX_EMPTY_BATCHES = 16;
 
     private final DeliverySource source;
-    private final LoadedState state;
+    private final LoadedSharePartition state;
     private final @Nullable DeliveryStall stall;
     private final long deadlineMs;
 
-    BacklogCount(DeliverySource source, LoadedState state, @Nullable DeliveryStall stall) {
+    BacklogCount(DeliverySource source, LoadedSharePartition state, @Nullable DeliveryStall stall) {
         this.source = source;
         this.state = state;
         this.stall = stall;

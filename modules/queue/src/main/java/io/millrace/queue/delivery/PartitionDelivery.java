@@ -37,7 +37,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     private final StallMonitor stalls;
 
     /// Null until the stored state is read.
-    private @Nullable LoadedState state;
+    private @Nullable LoadedSharePartition state;
 
     private boolean isLoading;
     private boolean isReading;
@@ -106,7 +106,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
                         .flatMap(isTurn -> isTurn ? acquire(request) : Promise.completed(AcquireResult.NOTHING));
     }
 
-    private Promise<AcquireResult> read(LoadedState known, AcquireRequest request) {
+    private Promise<AcquireResult> read(LoadedSharePartition known, AcquireRequest request) {
         // without contact to the quorum, another node may deliver the same records
         if (!source.partition().hasAllCommittedRecords()) return Promise.completed(AcquireResult.NOTHING);
         var lease = request.session().lease();
@@ -138,7 +138,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
     }
 
     /// The response does not wait for this: if the write failed, the records might be locked for nobody.
-    private static void storeLocks(LoadedState known, ShareSession session) {
+    private static void storeLocks(LoadedSharePartition known, ShareSession session) {
         if (session.lease() == null) known.writer().storeSoon();
         else known.writer().store();
     }
@@ -157,7 +157,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         return new AcquireResult.Available();
     }
 
-    private void checkState(LoadedState known) {
+    private void checkState(LoadedSharePartition known) {
         var checked = members.unchecked();
         known.check().run().thenAccept(code -> {
             members.onChecked(checked);
@@ -237,7 +237,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
             case StoredStateReader.Result.Found found -> {
                 var records = found.records();
                 var writer = new StoredStateWriter(source, leaderEpoch, found, this);
-                var loaded = new LoadedState(
+                var loaded = new LoadedSharePartition(
                         records,
                         new Lookahead(source, records, this::onChanged),
                         writer,
@@ -258,7 +258,7 @@ final class PartitionDelivery implements StoredStateWriter.Listener {
         records.setStoredAsBatches(!source.shard().image().level().includes(ClusterLevel.QUEUES));
     }
 
-    private void onStartStored(LoadedState loaded) {
+    private void onStartStored(LoadedSharePartition loaded) {
         isLoading = false;
         if (refusal != Errors.NONE) return;
         state = loaded;

@@ -51,7 +51,7 @@ final class StallMonitor {
     ///
     /// @param state null while it is being read
     /// @param limits the widest that a member may have
-    void check(@Nullable LoadedState state, DeliveryLimits limits) {
+    void check(@Nullable LoadedSharePartition state, DeliveryLimits limits) {
         long nowMs = source.context().nowMs();
         var cause = state == null ? DeliveryStall.STATE : cause(state, limits);
         if (cause != suspected) suspectedSinceMs = nowMs;
@@ -61,7 +61,7 @@ final class StallMonitor {
         else report(nowMs - suspectedSinceMs >= PATIENCE_MS ? cause : null);
     }
 
-    private @Nullable DeliveryStall cause(LoadedState state, DeliveryLimits limits) {
+    private @Nullable DeliveryStall cause(LoadedSharePartition state, DeliveryLimits limits) {
         var records = state.records();
         var partition = source.partition();
         long firstNew = records.firstNewOffset();

@@ -37,7 +37,7 @@ public final class StoreReader implements RemoteReader {
 
     private final StoreAccess access;
     private final Manifests manifests;
-    private final Excerpts excerpts;
+    private final ChunkLocationCache excerpts;
     private final Downloads downloads;
     private final ChunkCache cache;
     private final PendingLoads pending;
@@ -48,7 +48,7 @@ public final class StoreReader implements RemoteReader {
     public StoreReader(StoreAccess access, Manifests manifests, Downloads downloads, int loopCount) {
         this.access = access;
         this.manifests = manifests;
-        this.excerpts = new Excerpts(access, manifests);
+        this.excerpts = new ChunkLocationCache(access, manifests);
         this.downloads = downloads;
         this.cache = new ChunkCache(access, access.config().limits().cacheBytes() / loopCount);
         this.pending = new PendingLoads(access);
@@ -61,7 +61,7 @@ public final class StoreReader implements RemoteReader {
         var summary = partition.tiers().remote().objects();
         long offset = request.offsets().first();
         if (summary == null || offset >= summary.offsets().end()) return new Result.End();
-        var position = new Excerpts.Position(summary.manifest(), offset);
+        var position = new ChunkLocationCache.Position(summary.manifest(), offset);
         var excerpt = excerpts.find(position);
         if (excerpt == null) {
             var loaded = awaitExcerpt(partition, position);
@@ -99,7 +99,7 @@ public final class StoreReader implements RemoteReader {
         for (int count = 0;
                 count < READ_AHEAD_CHUNKS && next < partition.tiers().localStartOffset();
                 count++) {
-            var position = new Excerpts.Position(manifest, next);
+            var position = new ChunkLocationCache.Position(manifest, next);
             if (excerpts.find(position) == null && !pending.contains(position)) awaitExcerpt(partition, position);
             var excerpt = excerpts.find(position);
             if (excerpt == null || excerpt.chunks().isEmpty()) return;
@@ -111,7 +111,7 @@ public final class StoreReader implements RemoteReader {
         }
     }
 
-    private Promise<LoadOutcome> awaitExcerpt(Partition partition, Excerpts.Position position) {
+    private Promise<LoadOutcome> awaitExcerpt(Partition partition, ChunkLocationCache.Position position) {
         return pending.await(partition, position, () -> Optional.of(excerpts.load(partition.id(), position)));
     }
 

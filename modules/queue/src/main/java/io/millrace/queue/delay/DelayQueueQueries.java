@@ -19,7 +19,7 @@ import org.apache.kafka.common.protocol.Errors;
 /// Counts, lists and purges the records that wait in one [DelayQueue]. Belongs to its loop.
 ///
 /// One query runs at a time, and reads one part of the log at a time, so deliveries go on.
-final class QueueQueries {
+final class DelayQueueQueries {
     /// Further queries are refused.
     private static final int MAX_WAITING = 256;
     /// A count that took longer is reused, for [#REUSE_FACTOR] times as long. Otherwise a dashboard could keep the
@@ -45,7 +45,7 @@ final class QueueQueries {
 
     private final Map<Uuid, SlowCount> slowCounts = new LinkedHashMap<>();
 
-    QueueQueries(DelaySchedule schedule, DelayLog log, Clock clock) {
+    DelayQueueQueries(DelaySchedule schedule, DelayLog log, Clock clock) {
         this.schedule = schedule;
         this.log = log;
         this.clock = clock;

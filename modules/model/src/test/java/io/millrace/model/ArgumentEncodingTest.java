@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class UnreadableTextTest {
+class ArgumentEncodingTest {
 
     @Test
     void argumentsWithLostLettersAreNamed() {
-        assertEquals(Optional.empty(), UnreadableText.explain(List.of("produce", "names", "Zoe"), US_ASCII));
-        assertEquals(Optional.empty(), UnreadableText.explain(List.of("Zo\u00eb", "\uFFFD"), UTF_8));
+        assertEquals(Optional.empty(), ArgumentEncoding.explain(List.of("produce", "names", "Zoe"), US_ASCII));
+        assertEquals(Optional.empty(), ArgumentEncoding.explain(List.of("Zo\u00eb", "\uFFFD"), UTF_8));
         assertEquals(
                 Optional.of(
                         "'Zo??' has letters that do not exist in the encoding of the locale, US-ASCII; choose a UTF-8"
                                 + " locale, for example LC_ALL=C.UTF-8 (locale -a lists them)"),
-                UnreadableText.explain(List.of("names", "Zo\uFFFD\uFFFD"), US_ASCII));
+                ArgumentEncoding.explain(List.of("names", "Zo\uFFFD\uFFFD"), US_ASCII));
     }
 }

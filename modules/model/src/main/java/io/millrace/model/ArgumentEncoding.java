@@ -6,11 +6,11 @@ import java.util.Optional;
 
 /// Finds arguments that the JVM could not decode. It decodes them, and file names, in the encoding of the locale.
 /// In the locale C that is ASCII, and other letters are lost before the program starts.
-public final class UnreadableText {
+public final class ArgumentEncoding {
 
     private static final char REPLACEMENT = '\uFFFD';
 
-    private UnreadableText() {}
+    private ArgumentEncoding() {}
 
     /// Explains the first argument with lost letters, and what to do; empty if there is none.
     ///

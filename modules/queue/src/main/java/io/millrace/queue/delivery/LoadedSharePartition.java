@@ -5,7 +5,7 @@ import io.millrace.coordinator.delivery.InFlightRecords;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The state of a share group in a partition, and what works on it. Belongs to the loop of the partition.
-record LoadedState(
+record LoadedSharePartition(
         InFlightRecords records,
         Lookahead lookahead,
         StoredStateWriter writer,

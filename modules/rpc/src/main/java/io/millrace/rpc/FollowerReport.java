@@ -10,7 +10,7 @@ import org.apache.kafka.common.Uuid;
 /// The body of [PeerApi#STREAM_REPORT]: all that a follower tells the leader on a [ReplicationStream].
 ///
 /// @param receivedFrames how many pushed frames it has processed since its last report
-public record StreamReport(int receivedFrames, List<Change> changes) {
+public record FollowerReport(int receivedFrames, List<Change> changes) {
 
     private static final byte SUBSCRIBE = 0;
     private static final byte PROGRESS = 1;
@@ -81,12 +81,12 @@ public record StreamReport(int receivedFrames, List<Change> changes) {
     /// Reads all that remains of `in`.
     ///
     /// @throws IllegalArgumentException when it is malformed
-    public static StreamReport decode(ByteBuffer in) {
+    public static FollowerReport decode(ByteBuffer in) {
         try {
             int receivedFrames = in.getInt();
             var changes = new ArrayList<Change>();
             while (in.hasRemaining()) changes.add(decodeChange(in));
-            return new StreamReport(receivedFrames, changes);
+            return new FollowerReport(receivedFrames, changes);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the report of a follower is truncated", e);
         }

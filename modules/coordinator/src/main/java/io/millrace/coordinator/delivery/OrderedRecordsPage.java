@@ -9,7 +9,7 @@ import java.util.List;
 /// arrays, and an array exists only if a record needs it.
 ///
 /// A record is *ready* if it is available, has not ended, and is the first of its key.
-final class TraitsPage {
+final class OrderedRecordsPage {
     /// It is not held by a member and does not wait for its retry.
     static final int AVAILABLE = 1;
 
@@ -57,7 +57,7 @@ final class TraitsPage {
 
     private boolean isHighestKnown;
 
-    TraitsPage(long baseOffset) {
+    OrderedRecordsPage(long baseOffset) {
         this.baseOffset = baseOffset;
     }
 

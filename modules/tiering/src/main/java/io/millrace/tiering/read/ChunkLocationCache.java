@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps the parts of manifests at which readers are. They are small, so a reader still finds its chunk when the
 /// manifests of other partitions have displaced its manifest during the download. Belongs to one event loop.
-final class Excerpts {
+final class ChunkLocationCache {
 
     private static final int MAX_CHUNKS = 16;
 
@@ -50,7 +50,7 @@ final class Excerpts {
                     position -> position.manifest().id().nonce())
             .thenComparingLong(Position::offset));
 
-    Excerpts(StoreAccess access, Manifests manifests) {
+    ChunkLocationCache(StoreAccess access, Manifests manifests) {
         this.access = access;
         this.manifests = manifests;
     }
