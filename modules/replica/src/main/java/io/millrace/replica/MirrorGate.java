@@ -7,7 +7,6 @@ import io.millrace.metadata.image.Mirror;
 import io.millrace.model.link.MirrorState;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.AppendResult.Refused;
-import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,19 +29,10 @@ final class MirrorGate {
         this.replication = replication;
     }
 
-    /// Whether the partition is closed to producers because it is a mirror.
-    boolean isClosed() {
-        var links = replication.image().links();
-        var mirror = links.mirror(partition.topicId());
-        return mirror != null
-                && !(mirror.state().isDetached()
-                        && links.partition(partition.id()).isComplete());
-    }
-
     /// Why a new batch must not be appended; null if it may be.
     @Nullable
     Refused refusal(RecordBatch batch) {
-        if (isClosed()) return mirrorRefusal();
+        if (partition.writeMode() instanceof WriteMode.Mirrored(var mirror)) return mirrorRefusal(mirror);
         var exports = replication.image().links().exports(partition.topicId());
         if (exports.isEmpty()) return null;
         return exports.stream()
@@ -63,8 +53,7 @@ final class MirrorGate {
                 "%s has moved to cluster %s: write to it there".formatted(partition.topic(), export.cluster()));
     }
 
-    private Refused mirrorRefusal() {
-        var mirror = mirror();
+    private Refused mirrorRefusal(Mirror mirror) {
         if (mirror.state().isPromoting() || mirror.state().isDetached())
             return retry(partition.topic() + " is being promoted");
         var link =
@@ -73,20 +62,20 @@ final class MirrorGate {
                 .formatted(partition.topic(), link));
     }
 
-    /// Why a batch for a partition that [#isClosed] must not be sent to the source; null if it may be.
+    /// Why a batch for a mirror must not be sent to the source; null if it may be.
     @Nullable
-    Refused forwardingRefusal(RecordBatch batch, AppendOptions options) {
+    Refused forwardingRefusal(Mirror mirror, RecordBatch batch, AppendOptions options) {
         var image = replication.image();
-        var state = mirror().state();
+        var state = mirror.state();
         boolean forwards = image.links()
-                .find(mirror().link())
+                .find(mirror.link())
                 .filter(link -> link.mode() == Link.Mode.FORWARDING)
                 .isPresent();
         if (!forwards || !state.isCopying() || state == MirrorState.HOLDING || options.logEnd() >= 0)
-            return mirrorRefusal();
+            return mirrorRefusal(mirror);
         if (batch.isTransactional())
             return state.isPromoting()
-                    ? mirrorRefusal()
+                    ? mirrorRefusal(mirror)
                     : forbidden("transactions are not forwarded: move this producer when %s is promoted"
                             .formatted(partition.topic()));
         if (image.hasAssignedSharedId(batch.producerId()))
@@ -100,16 +89,12 @@ final class MirrorGate {
     boolean skipsMarker(@Nullable ProducerView producer) {
         boolean isOpen = producer != null && producer.txnFirstOffset() >= 0;
         // behind a fence, the marker of a refused transaction would only have to be truncated on the way back
-        if (!isClosed())
+        if (!(partition.writeMode() instanceof WriteMode.Mirrored(var mirror)))
             return !isOpen
                     && replication.image().links().exports(partition.topicId()).stream()
                             .anyMatch(Export::isFenced);
         var state = replication.image().links().partition(partition.id());
-        return !(isOpen && mirror().state() == MirrorState.REVERSING && state.fork() != null);
-    }
-
-    private Mirror mirror() {
-        return Objects.requireNonNull(replication.image().links().mirror(partition.topicId()));
+        return !(isOpen && mirror.state() == MirrorState.REVERSING && state.fork() != null);
     }
 
     /// All clients retry after this error, without asking for metadata.

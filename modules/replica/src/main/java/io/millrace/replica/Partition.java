@@ -363,9 +363,8 @@ public final class Partition {
         return isOffline ? offlineRefusal() : role.leadership().appendRefusal(acks);
     }
 
-    /// Whether the topic belongs to another cluster, whose records this one only reads from the object store.
-    boolean isFollowed() {
-        return replication.isFollowed(id().topicId());
+    WriteMode writeMode() {
+        return WriteMode.of(replication.image(), id());
     }
 
     /// Whether this node leads the partition, and its log can be used.

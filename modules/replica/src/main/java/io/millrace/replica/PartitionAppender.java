@@ -2,6 +2,7 @@ package io.millrace.replica;
 
 import io.millrace.log.Log;
 import io.millrace.log.producer.ProducerStateTable;
+import io.millrace.metadata.image.Mirror;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
@@ -113,7 +114,8 @@ final class PartitionAppender implements PartitionExtension.Host {
                             "clients may not write to internal topic " + partition.topic()),
                     release);
         }
-        if (partition.isFollowed()
+        var mode = partition.writeMode();
+        if (mode instanceof WriteMode.Followed
                 && !(options.isFromNode() && partition.topic().equals(TopicNameRules.SCHEMAS))) {
             return refused(
                     new Refused(
@@ -122,7 +124,7 @@ final class PartitionAppender implements PartitionExtension.Host {
                                     .formatted(partition.topic())),
                     release);
         }
-        if (gate.isClosed()) return forward(records, options, release);
+        if (mode instanceof WriteMode.Mirrored(var mirror)) return forward(mirror, records, options, release);
         var filters = extensions.filters();
         var config = options.isFromNode() ? partition.config().forDeadLetters() : partition.config();
         var result = validate(() -> validator.validate(records, config, replication.recordValidator(), filters));
@@ -136,11 +138,11 @@ final class PartitionAppender implements PartitionExtension.Host {
     }
 
     /// Sends a batch for a mirror to its source, which validates the records.
-    private Promise<AppendResult> forward(ByteBuffer records, AppendOptions options, Runnable release) {
+    private Promise<AppendResult> forward(Mirror mirror, ByteBuffer records, AppendOptions options, Runnable release) {
         if (!(BatchParser.parse(records) instanceof BatchParser.Parsed.Batches(var batches)) || batches.size() != 1)
             return refused(new Refused(Errors.INVALID_RECORD, "the records are not exactly one valid batch"), release);
         var batch = batches.getFirst();
-        var refusal = gate.forwardingRefusal(batch, options);
+        var refusal = gate.forwardingRefusal(mirror, batch, options);
         if (refusal != null) return refuseAtGate(batch, refusal, release);
         if (partition.mirror().contains(batch)) return appendInOrder(batch, options, release, false);
         var forwarder = partition.mirror().forwarder();

@@ -201,7 +201,7 @@ final class PartitionTransactions {
     /// Appends the marker of a transaction, unless the log has it; see [Partition#endTransaction].
     Promise<Errors> end(TransactionEnd end, long timeoutMs) {
         // it has no records of the transaction, and a marker would take the offset of a record in the store
-        if (partition.isFollowed()) return Promise.completed(Errors.NONE);
+        if (partition.writeMode() instanceof WriteMode.Followed) return Promise.completed(Errors.NONE);
         var known = log.producers().find(end.producerId());
         if (appender.gate().skipsMarker(known)) {
             endVerification(end, true);

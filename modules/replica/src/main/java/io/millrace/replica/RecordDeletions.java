@@ -42,7 +42,7 @@ public final class RecordDeletions {
     /// Whether DeleteRecords is allowed: with every cleanup policy but `compact` alone, unless the topic is
     /// read-only.
     public boolean areAllowed() {
-        if (partition.isFollowed() || partition.appender().gate().isClosed()) return false;
+        if (!(partition.writeMode() instanceof WriteMode.Own)) return false;
         var config = partition.config().log();
         return config.deletesOldSegments() || !config.compaction().isEnabled();
     }

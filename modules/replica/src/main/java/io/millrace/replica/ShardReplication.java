@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -294,11 +293,6 @@ final class ShardReplication {
     /// Closes the log of a partition that has failed, and opens it again as soon as possible.
     void reopen(Partition partition) {
         reopener.accept(partition);
-    }
-
-    /// See [Partition#isFollowed].
-    boolean isFollowed(Uuid topic) {
-        return image.get().remoteLogs().followed().contains(topic);
     }
 
     /// See [DiskQuotaRefusal].

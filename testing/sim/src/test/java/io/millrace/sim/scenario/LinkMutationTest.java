@@ -19,9 +19,9 @@ class LinkMutationTest {
                 new Mutation(
                         "let producers append to a mirror",
                         "K1 K3 K5",
-                        "replica.MirrorGate",
-                        "isClosed",
-                        new ReturnValue(false),
+                        "replica.WriteMode",
+                        "hasCopyEnded",
+                        new ReturnValue(true),
                         1),
                 new Mutation(
                         "promote without fencing the source",
