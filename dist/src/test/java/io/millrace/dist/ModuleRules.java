@@ -310,6 +310,7 @@ final class ModuleRules {
             "io/millrace/quorum/ratis/Ratis*",
             "io/millrace/quorum/PeerAddressFile",
             "io/millrace/log/directory/LogDirDependencies",
+            "io/millrace/node/NodeStartup",
             "io/millrace/node/NodeServer",
             "io/millrace/node/cluster/ClusterJoin",
             "io/millrace/node/logging/StderrLogProvider",
@@ -335,7 +336,7 @@ final class ModuleRules {
             Set.of(
                     "io/millrace/link/connection/SourceTls",
                     "io/millrace/node/startup/Administrator",
-                    "io/millrace/node/NodeServer",
+                    "io/millrace/node/NodeStartup",
                     "io/millrace/rpc/ClusterKey",
                     "io/millrace/rpc/Handshake",
                     "io/millrace/rpc/RpcChannelFactory",

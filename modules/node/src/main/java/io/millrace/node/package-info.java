@@ -13,7 +13,7 @@
 /// Packages, each of which uses only those before it: `startup` (settings and data directory), `logging`, `token`
 /// (tokens of identity providers), `tls`, `partition`, `listener`, `cluster`, `http`.
 ///
-/// Read [NodeServer] first, then [StartCommand]. [AotTraining] trains the JVM's ahead-of-time cache.
+/// Read [NodeStartup] first, then [StartCommand]. [AotTraining] trains the JVM's ahead-of-time cache.
 @NullMarked
 package io.millrace.node;
 
