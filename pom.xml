@@ -117,6 +117,7 @@
       <dependency><groupId>io.millrace</groupId><artifactId>tiering</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>link</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.millrace</groupId><artifactId>request</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>queue</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>broker</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.millrace</groupId><artifactId>http</artifactId><version>${project.version}</version></dependency>

@@ -7,6 +7,8 @@ import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.net.OutboundFrame;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import io.millrace.request.login.TestUser;
 import java.io.IOException;
 import java.nio.ByteBuffer;

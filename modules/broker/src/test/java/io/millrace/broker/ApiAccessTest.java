@@ -27,6 +27,8 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.net.FrameHandler;
 import io.millrace.request.ConnectionState;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.nio.file.Path;

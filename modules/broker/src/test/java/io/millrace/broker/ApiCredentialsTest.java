@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.model.access.ResourceType;
+import io.millrace.request.TestConnection;
 import io.millrace.wire.MalformedRequestException;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.request.TestRequests;
 import io.millrace.wire.ThrottleTime;
 import java.io.IOException;
 import java.nio.file.Path;

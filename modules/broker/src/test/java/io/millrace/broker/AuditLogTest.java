@@ -8,6 +8,8 @@ import io.millrace.broker.audit.AuditLog;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.model.access.AccessRules;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -10,6 +10,8 @@ import io.millrace.net.Connection;
 import io.millrace.net.Frame;
 import io.millrace.net.FrameHandler;
 import io.millrace.net.OutboundFrame;
+import io.millrace.request.ManualClock;
+import io.millrace.request.ManualLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

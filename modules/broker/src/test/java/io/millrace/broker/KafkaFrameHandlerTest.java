@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
 import io.millrace.net.OutboundFrame;
+import io.millrace.request.RecordedMetrics;
 import io.millrace.request.RequestMemory;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import io.millrace.wire.MalformedRequestException;
 import io.millrace.wire.Request;
 import io.millrace.wire.RequestTooLargeException;

@@ -12,6 +12,8 @@ import io.millrace.model.Clock;
 import io.millrace.net.OutboundFrame;
 import io.millrace.net.OutboundFrame.FileRegion;
 import io.millrace.request.ConnectionState;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

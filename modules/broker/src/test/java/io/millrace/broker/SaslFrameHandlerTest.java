@@ -15,6 +15,8 @@ import io.millrace.model.Clock;
 import io.millrace.model.Promise;
 import io.millrace.net.OutboundFrame;
 import io.millrace.request.ConnectionState;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import io.millrace.request.login.PasswordChecks;
 import io.millrace.request.login.SaslLogin;
 import io.millrace.request.login.TestUser;

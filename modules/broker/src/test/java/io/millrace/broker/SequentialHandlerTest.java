@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
 import io.millrace.request.SequentialHandler;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

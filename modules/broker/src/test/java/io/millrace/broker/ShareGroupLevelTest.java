@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.SupportedFeature;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

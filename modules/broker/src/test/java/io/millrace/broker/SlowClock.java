@@ -1,6 +1,7 @@
 package io.millrace.broker;
 
 import io.millrace.model.Clock;
+import io.millrace.request.ManualClock;
 
 /// Each look at this clock takes 30 ms.
 record SlowClock(ManualClock clock) implements Clock {

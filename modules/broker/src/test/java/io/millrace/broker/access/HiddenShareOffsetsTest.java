@@ -2,7 +2,6 @@ package io.millrace.broker.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.model.Promise;
@@ -14,6 +13,7 @@ import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.request.AccessDecisions;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.TestRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

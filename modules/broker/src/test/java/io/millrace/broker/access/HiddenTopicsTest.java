@@ -3,7 +3,6 @@ package io.millrace.broker.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.millrace.broker.TestRequests;
 import io.millrace.broker.admin.DescribeTopicPartitionsHandler;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
@@ -21,6 +20,7 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.request.AccessDecisions;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
+import io.millrace.request.TestRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,14 +3,14 @@ package io.millrace.broker.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.millrace.broker.MemoryLog;
-import io.millrace.broker.TestRequests;
 import io.millrace.model.Promise;
 import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.MemoryLog;
 import io.millrace.request.MetadataBarrier;
+import io.millrace.request.TestRequests;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,6 @@ package io.millrace.broker.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.MemoryLog;
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.AclAdded;
 import io.millrace.model.access.AccessRules;
@@ -15,7 +13,9 @@ import io.millrace.model.access.ResourceType;
 import io.millrace.replica.Shards;
 import io.millrace.request.AccessDecisions;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.MemoryLog;
 import io.millrace.request.MetadataBarrier;
+import io.millrace.request.TestRequests;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,11 +3,11 @@ package io.millrace.broker.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.model.LoggerLevels;
+import io.millrace.request.TestRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
 import io.millrace.disk.FileSlice;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
@@ -19,6 +17,8 @@ import io.millrace.model.Promise;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.DurableOffsetsMessage;
 import io.millrace.rpc.RpcCaller;

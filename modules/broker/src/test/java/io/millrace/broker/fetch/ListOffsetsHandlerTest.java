@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.Promise;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.PartitionLookup;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
+import io.millrace.request.TestRequests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

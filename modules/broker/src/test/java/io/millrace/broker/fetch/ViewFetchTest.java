@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
 import io.millrace.disk.FileSlice;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
@@ -20,6 +18,8 @@ import io.millrace.replica.AppendResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import io.millrace.wire.ZeroCopyRecords;
 import java.io.IOException;
 import java.io.RandomAccessFile;

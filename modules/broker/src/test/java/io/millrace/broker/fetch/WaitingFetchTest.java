@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
@@ -19,6 +17,8 @@ import io.millrace.model.Promise;
 import io.millrace.replica.ReadResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -3,10 +3,10 @@ package io.millrace.broker.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.model.Promise;
+import io.millrace.request.TestRequests;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.OffsetCommitRequestData;

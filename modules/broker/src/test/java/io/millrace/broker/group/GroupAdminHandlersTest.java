@@ -1,12 +1,9 @@
 package io.millrace.broker.group;
 
-import static io.millrace.broker.TestRequests.send;
+import static io.millrace.request.TestRequests.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.ImmediateLoop;
-import io.millrace.broker.MemoryLog;
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.controller.NodeCommand.ActivateNode;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
@@ -16,6 +13,9 @@ import io.millrace.quorum.Quorum;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.ImmediateLoop;
+import io.millrace.request.MemoryLog;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.CoordinatorRuntime;
 import io.millrace.request.coordinator.FindCoordinatorHandler;
 import java.io.IOException;

@@ -2,15 +2,15 @@ package io.millrace.broker.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.RecordedMetrics;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
-import io.millrace.broker.TestRequests;
 import io.millrace.replica.Shard;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.ApiMetrics;
+import io.millrace.request.RecordedMetrics;
 import io.millrace.request.RequestContext;
 import io.millrace.request.RequestMemory;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
+import io.millrace.request.TestRequests;
 import io.millrace.wire.Request;
 import java.nio.ByteBuffer;
 import java.util.List;

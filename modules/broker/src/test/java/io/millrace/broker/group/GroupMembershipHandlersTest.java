@@ -1,6 +1,6 @@
 package io.millrace.broker.group;
 
-import static io.millrace.broker.TestRequests.send;
+import static io.millrace.request.TestRequests.send;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;

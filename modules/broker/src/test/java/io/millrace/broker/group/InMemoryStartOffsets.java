@@ -1,11 +1,11 @@
 package io.millrace.broker.group;
 
-import io.millrace.broker.ManualClock;
 import io.millrace.coordinator.sharestate.RecordLock;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.replica.Shard;
+import io.millrace.request.ManualClock;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

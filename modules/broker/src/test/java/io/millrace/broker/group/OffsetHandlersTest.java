@@ -1,10 +1,10 @@
 package io.millrace.broker.group;
 
-import static io.millrace.broker.TestRequests.send;
+import static io.millrace.request.TestRequests.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.TestRequests;
+import io.millrace.request.TestRequests;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;

@@ -1,18 +1,18 @@
 package io.millrace.broker.group;
 
-import static io.millrace.broker.TestRequests.send;
+import static io.millrace.request.TestRequests.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.filter.HeaderFilter;
+import io.millrace.request.TestRequests;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListGroupsRequestData;

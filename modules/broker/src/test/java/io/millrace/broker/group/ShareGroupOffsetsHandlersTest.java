@@ -1,11 +1,10 @@
 package io.millrace.broker.group;
 
-import static io.millrace.broker.TestRequests.ORDERS;
+import static io.millrace.request.TestRequests.ORDERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
@@ -16,6 +15,7 @@ import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.filter.HeaderFilter;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.TestRequests;
 import io.millrace.wire.SkippedEndField;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.millrace.broker.group;
 
-import static io.millrace.broker.BrokerFixture.ORDERS;
+import static io.millrace.request.ShardFixture.ORDERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.broker.BrokerFixture;

@@ -1,10 +1,10 @@
 package io.millrace.broker.group;
 
-import static io.millrace.broker.TestRequests.send;
+import static io.millrace.request.TestRequests.send;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.TestRequests;
 import io.millrace.model.Promise;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.TxnCoordinatorClient.VerificationRequest;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,15 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.Promise;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.request.RequestContext;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.wire.RefusedAfterAppendField;
 import java.io.IOException;

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.DeadLetterSource;
 import io.millrace.metadata.image.DeadLetterSources;
@@ -23,6 +21,8 @@ import io.millrace.model.record.RecordReader.MalformedRecords;
 import io.millrace.model.record.TimeToLive;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,13 +2,13 @@ package io.millrace.broker.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.ManualClock;
-import io.millrace.broker.ManualLoop;
-import io.millrace.broker.MemoryLog;
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.controller.AccessCommand.CreateDelegationToken;
 import io.millrace.metadata.controller.AccessCommand.TokenLifetime;
 import io.millrace.quorum.Quorum;
+import io.millrace.request.ManualClock;
+import io.millrace.request.ManualLoop;
+import io.millrace.request.MemoryLog;
+import io.millrace.request.TestRequests;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

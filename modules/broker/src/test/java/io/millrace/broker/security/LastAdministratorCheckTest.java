@@ -3,7 +3,6 @@ package io.millrace.broker.security;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.MetadataRecord;
@@ -21,6 +20,7 @@ import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import io.millrace.quorum.PeerAddresses;
+import io.millrace.request.TestRequests;
 import io.millrace.request.login.TestUser;
 import java.util.ArrayList;
 import java.util.List;

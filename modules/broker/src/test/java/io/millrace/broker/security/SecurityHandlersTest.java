@@ -2,12 +2,12 @@ package io.millrace.broker.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.MemoryLog;
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.replica.Shards;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.MemoryLog;
 import io.millrace.request.MetadataBarrier;
+import io.millrace.request.TestRequests;
 import io.millrace.request.login.TestUser;
 import java.io.IOException;
 import java.util.List;

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
 import io.millrace.config.ConfigValues;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.model.metrics.ClientSample;
 import io.millrace.request.RequestContext;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.coordinator.txn.TxnCommand;
 import io.millrace.coordinator.txn.TxnCoordinatorConfig;
@@ -15,6 +14,7 @@ import io.millrace.coordinator.txn.TxnState;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.request.ApiHandler;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.request.coordinator.CoordinatorRuntime;
 import io.millrace.request.coordinator.TxnCoordinatorClient;

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.ApiVersionsHandler;
-import io.millrace.broker.ManualClock;
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.txn.ProducerIdAndEpoch;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.filter.HeaderFilter;
+import io.millrace.request.ManualClock;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.CoordinatorRuntime;
 import java.util.List;
 import java.util.TreeMap;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestRequests;
 import io.millrace.broker.admin.DelayedRecordsHandler;
 import io.millrace.broker.produce.ProduceHandler;
 import io.millrace.metadata.image.ClusterLevel;
@@ -33,6 +32,7 @@ import io.millrace.request.ConnectionState;
 import io.millrace.request.FileTaskRunner;
 import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.wire.DelayedRecordsField;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestRequests;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
@@ -25,6 +24,7 @@ import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
 import io.millrace.replica.TransactionEnd;
 import io.millrace.request.AutoTopicCreator;
+import io.millrace.request.TestRequests;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestRequests;
 import io.millrace.broker.group.GroupCoordinator;
 import io.millrace.coordinator.assign.PartitionSet;
 import io.millrace.coordinator.group.state.GroupCommand.CommitOffsets;
@@ -29,6 +28,7 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore;
 import io.millrace.replica.Shard;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.CoordinatorRuntime;
 import io.millrace.rpc.BrokerClient;
 import java.io.IOException;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestRequests;
 import io.millrace.broker.produce.ProduceHandler;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ClusterImage;
@@ -44,6 +43,7 @@ import io.millrace.request.FileTaskRunner;
 import io.millrace.request.MetadataBarrier;
 import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.request.coordinator.TxnCoordinatorClient;
 import io.millrace.rpc.BrokerClient;

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.request;
 
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;

@@ -1,11 +1,11 @@
 package io.millrace.queue.delivery;
 
-import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
 import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.disk.FileSlice;
 import io.millrace.model.Promise;
+import io.millrace.request.ShardFixture;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import io.millrace.wire.LeaseField;
 import io.millrace.wire.LeaseField.Lease;
 import io.millrace.wire.ZeroCopyRecords;
@@ -30,7 +30,7 @@ final class ShareMember {
 
     private static final short VERSION = 2;
 
-    private final BrokerFixture fixture;
+    private final ShardFixture fixture;
     private final ShareRequests requests;
     private final String id;
     private final Uuid topic;
@@ -41,11 +41,11 @@ final class ShareMember {
     /// Of topic `orders`.
     ///
     /// @param loop the event loop of its connection
-    ShareMember(BrokerFixture fixture, ShareRequests requests, String id, int loop) {
-        this(fixture, requests, id, loop, BrokerFixture.ORDERS);
+    ShareMember(ShardFixture fixture, ShareRequests requests, String id, int loop) {
+        this(fixture, requests, id, loop, ShardFixture.ORDERS);
     }
 
-    ShareMember(BrokerFixture fixture, ShareRequests requests, String id, int loop, Uuid topic) {
+    ShareMember(ShardFixture fixture, ShareRequests requests, String id, int loop, Uuid topic) {
         this.fixture = fixture;
         this.requests = requests;
         this.id = id;
@@ -84,7 +84,7 @@ final class ShareMember {
                 .setLastOffset(last)
                 .setAcknowledgeTypes(List.of(type.number()));
         var partition = new FetchPartition().setPartitionIndex(0).setAcknowledgementBatches(List.of(batch));
-        var topic = new FetchTopic().setTopicId(BrokerFixture.ORDERS);
+        var topic = new FetchTopic().setTopicId(ShardFixture.ORDERS);
         topic.partitions().add(partition);
         request.topics().add(topic);
         return request;

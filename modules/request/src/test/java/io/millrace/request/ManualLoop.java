@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.request;
 
 import io.millrace.net.Loop;
 import java.util.ArrayDeque;

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.DeliveryState;
 import io.millrace.coordinator.sharestate.OffsetSet;
 import io.millrace.coordinator.sharestate.Pause;
@@ -24,6 +22,8 @@ import io.millrace.queue.sharestate.ShareStateStore.Change;
 import io.millrace.queue.sharestate.ShareStateStore.ReadResult;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
 import io.millrace.replica.Shard;
+import io.millrace.request.ShardFixture;
+import io.millrace.request.TestRequests;
 import io.millrace.rpc.BrokerClient;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,14 +53,14 @@ import org.junit.jupiter.api.io.TempDir;
 class ShareStateStoreTest {
 
     private static final Uuid STATE = new Uuid(8, 8);
-    private static final SharePartition FIRST = new SharePartition("billing", BrokerFixture.ORDERS, 0);
-    private static final SharePartition SECOND = new SharePartition("billing", BrokerFixture.ORDERS, 1);
+    private static final SharePartition FIRST = new SharePartition("billing", ShardFixture.ORDERS, 0);
+    private static final SharePartition SECOND = new SharePartition("billing", ShardFixture.ORDERS, 1);
 
     @TempDir
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
-    private BrokerFixture fixture;
+    private ShardFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
     private ShareCoordinator coordinator;
@@ -73,7 +73,7 @@ class ShareStateStoreTest {
 
     @BeforeEach
     void begin() throws IOException {
-        fixture = new BrokerFixture(dir, 2);
+        fixture = new ShardFixture(dir, 2);
         fixture.createOrders(2);
     }
 
@@ -232,7 +232,7 @@ class ShareStateStoreTest {
         createStateTopic();
         load();
         await(store().create(fixture.shard(0), SECOND, 7));
-        var other = new SharePartition("audit", BrokerFixture.ORDERS, 1);
+        var other = new SharePartition("audit", ShardFixture.ORDERS, 1);
         var missing = new SharePartition("audit", new Uuid(9, 9), 0);
         requests.clear();
         var found = await(store().summaries(fixture.shard(0), List.of(FIRST, other, missing, SECOND)));

@@ -9,11 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.RecordedMetrics;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.disk.FileSlice;
 import io.millrace.metadata.image.ClusterLevel;
@@ -28,7 +23,12 @@ import io.millrace.model.filter.HeaderFilter;
 import io.millrace.replica.AppendResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
+import io.millrace.request.RecordedMetrics;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.ShardFixture;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.wire.ZeroCopyRecords;
@@ -75,7 +75,7 @@ class ViewDeliveryTest {
     private final List<Long> deadLetters = new ArrayList<>();
 
     @SuppressWarnings("NullAway.Init")
-    private BrokerFixture fixture;
+    private ShardFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
     private ShareMember a;
@@ -85,12 +85,12 @@ class ViewDeliveryTest {
 
     @BeforeEach
     void begin() throws IOException {
-        fixture = new BrokerFixture(dir, 2);
+        fixture = new ShardFixture(dir, 2);
         fixture.createOrders(1, "segment.bytes", "1048576", "max.message.bytes", "2000000");
         var filter = assertInstanceOf(HeaderFilter.Result.Valid.class, HeaderFilter.parse("region = 'EU'"))
                 .filter();
         setLevel(ClusterLevel.SHARED_VIEWS);
-        fixture.applyRecords(new ViewCreated(new TopicView("orders.eu", EU, BrokerFixture.ORDERS, filter)));
+        fixture.applyRecords(new ViewCreated(new TopicView("orders.eu", EU, ShardFixture.ORDERS, filter)));
         set("share.auto.offset.reset", "earliest");
         start();
     }

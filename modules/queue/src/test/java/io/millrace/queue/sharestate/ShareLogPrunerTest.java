@@ -3,13 +3,13 @@ package io.millrace.queue.sharestate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.InspectLogTask;
 import io.millrace.coordinator.sharestate.ShareCommand.LogInspected;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.TopicView;
 import io.millrace.model.PartitionId;
 import io.millrace.model.filter.HeaderFilter;
+import io.millrace.request.TestRequests;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;

@@ -12,9 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestConnection;
-import io.millrace.broker.TestFrame;
 import io.millrace.coordinator.sharestate.DeliveryState;
 import io.millrace.coordinator.sharestate.StateBatch;
 import io.millrace.metadata.image.ConfigResource;
@@ -22,6 +19,9 @@ import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.model.OffsetRange;
 import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
 import io.millrace.queue.sharestate.ShareStateStore.Change;
+import io.millrace.request.ShardFixture;
+import io.millrace.request.TestConnection;
+import io.millrace.request.TestFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -441,13 +441,13 @@ class ShareFetchHandlerTest extends DeliveryNodeTest {
 
     @Test
     void recordsMayBeDeletedWhileTheyAreLoaded() {
-        var owner = fixture.shards.owner(BrokerFixture.ORDERS, 0);
+        var owner = fixture.shards.owner(ShardFixture.ORDERS, 0);
         var member = new ShareMember(fixture, requests, "c", owner.loop().index());
         member.fetch(0);
         fixture.advanceTime(1_000);
         append(3);
         fixture.advanceTime(60_000);
-        var partition = Objects.requireNonNull(owner.partitionIfOpen(BrokerFixture.ORDERS, 0));
+        var partition = Objects.requireNonNull(owner.partitionIfOpen(ShardFixture.ORDERS, 0));
         owner.loop()
                 .execute(() -> assertDoesNotThrow(() -> partition.deletions().deleteBefore(2)));
         var response = member.send(member.request());
@@ -459,7 +459,7 @@ class ShareFetchHandlerTest extends DeliveryNodeTest {
     void aSessionForgetsPartitions() {
         append(1);
         a.fetch(0, 1);
-        var topic = new ForgottenTopic().setTopicId(BrokerFixture.ORDERS).setPartitions(List.of(0));
+        var topic = new ForgottenTopic().setTopicId(ShardFixture.ORDERS).setPartitions(List.of(0));
         var forgetting = a.request().setForgottenTopicsData(List.of(topic));
         append(1);
         var waiting = a.send(forgetting);

@@ -3,12 +3,12 @@ package io.millrace.request.coordinator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.WordCountCoordinator;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
+import io.millrace.request.ShardFixture;
+import io.millrace.request.WordCountCoordinator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ class CoordinatorShardTest {
     Path dir;
 
     @SuppressWarnings("NullAway.Init")
-    private BrokerFixture fixture;
+    private ShardFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
     private CoordinatorRuntime<WordCountCoordinator.WordCounter, WordCountCoordinator.AddWords, String, String>
@@ -38,7 +38,7 @@ class CoordinatorShardTest {
 
     @BeforeEach
     void begin() throws IOException {
-        fixture = new BrokerFixture(dir, 1);
+        fixture = new ShardFixture(dir, 1);
         fixture.create(TopicNameRules.CONSUMER_OFFSETS, OFFSETS, 1);
         coordinators = new CoordinatorRuntime<>(new WordCountCoordinator(), fixture.shardContext, fixture.shards);
         coordinators.onMetadataUpdate(fixture.shard(0));

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.ManualClock;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.request.ManualClock;
+import io.millrace.request.ShardFixture;
 import java.util.Base64;
 import java.util.List;
 import javax.security.sasl.SaslException;
@@ -22,7 +22,7 @@ class ScramNamesTest {
 
     private static ScramExchange exchange(TestUser user) {
         var image = ClusterImage.EMPTY.after(List.of(user.record()), 1);
-        return new ScramExchange(MECHANISM, image::accessControl, BrokerFixture.TOKEN_SECRETS, new ManualClock());
+        return new ScramExchange(MECHANISM, image::accessControl, ShardFixture.TOKEN_SECRETS, new ManualClock());
     }
 
     @ParameterizedTest

@@ -2,8 +2,6 @@ package io.millrace.request;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.millrace.broker.TestRequests;
-import io.millrace.broker.ThreeNodeImage;
 import io.millrace.config.ConfigSource;
 import io.millrace.config.DescribedSetting;
 import io.millrace.config.ServerSettings;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.millrace.broker.ManualClock;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.DelegationToken;
 import io.millrace.metadata.image.MetadataRecord;
@@ -14,6 +13,7 @@ import io.millrace.metadata.image.MetadataRecord.DelegationTokenSet;
 import io.millrace.metadata.image.MetadataRecord.ScramUnset;
 import io.millrace.metadata.image.ScramUser;
 import io.millrace.model.Promise;
+import io.millrace.request.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;

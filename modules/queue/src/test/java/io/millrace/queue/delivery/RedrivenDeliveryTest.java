@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.millrace.broker.BrokerFixture;
 import io.millrace.coordinator.delivery.AcknowledgeType;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.MetadataRecord.ViewCreated;
@@ -18,6 +17,7 @@ import io.millrace.model.record.AddressedRecords;
 import io.millrace.model.record.BatchBuilder;
 import io.millrace.model.record.LogRecord;
 import io.millrace.replica.TransactionEnd;
+import io.millrace.request.ShardFixture;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -140,7 +140,7 @@ class RedrivenDeliveryTest extends DeliveryNodeTest {
         var eu = new Uuid(5, 5);
         var filter = assertInstanceOf(HeaderFilter.Result.Valid.class, HeaderFilter.parse("region = 'EU'"))
                 .filter();
-        fixture.applyRecords(new ViewCreated(new TopicView("orders.eu", eu, BrokerFixture.ORDERS, filter)));
+        fixture.applyRecords(new ViewCreated(new TopicView("orders.eu", eu, ShardFixture.ORDERS, filter)));
         append("x", "region", "US");
         begin(true, AddressedRecords.wrap(job("a", "US"), "app"), AddressedRecords.wrap(job("b", "EU"), "app"));
         end(true);

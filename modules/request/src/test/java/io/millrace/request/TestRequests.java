@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.request;
 
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DerivedDefaults;
@@ -20,11 +20,6 @@ import io.millrace.replica.Peers;
 import io.millrace.replica.RecordScannerPool;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
-import io.millrace.request.ApiHandler;
-import io.millrace.request.ApiMetrics;
-import io.millrace.request.EffectiveConfig;
-import io.millrace.request.RequestContext;
-import io.millrace.request.RequestMemory;
 import io.millrace.wire.KafkaBatchDecompressor;
 import io.millrace.wire.Request;
 import java.nio.ByteBuffer;
@@ -39,13 +34,13 @@ import org.apache.kafka.common.protocol.MessageUtil;
 /// Creates request contexts, shards and cluster images for tests of handlers. The cluster has one node, 7.
 public final class TestRequests {
 
-    static final String LISTENER = "CLIENTS";
+    public static final String LISTENER = "CLIENTS";
     public static final Uuid ORDERS = new Uuid(3, 4);
 
     private TestRequests() {}
 
     /// A request in the cluster of [#cluster].
-    static RequestContext of(int version) {
+    public static RequestContext of(int version) {
         return of(version, shard(cluster()));
     }
 
@@ -73,7 +68,7 @@ public final class TestRequests {
 
     /// The context of a shard. There is no log directory, since no partitions are opened.
     @SuppressWarnings("NullAway")
-    static ShardContext shardContext() {
+    public static ShardContext shardContext() {
         RecordReader noReader = (batch, visitor) -> {
             throw new UnsupportedOperationException("no records in this test");
         };
@@ -123,7 +118,7 @@ public final class TestRequests {
     }
 
     /// The registration of node 7.
-    static MetadataRecord node() {
+    public static MetadataRecord node() {
         var endpoints = List.of(new Endpoint(LISTENER, "example.org", 9092, "PLAINTEXT"));
         return new MetadataRecord.NodeRegistered(
                 new Node(7, Uuid.ONE_UUID, Uuid.ONE_UUID, "", endpoints, NodeState.ACTIVE));

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.request;
 
 import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.KafkaConfigSchema;

@@ -4,9 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.RecordedMetrics;
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
@@ -21,7 +18,10 @@ import io.millrace.queue.sharestate.DeadLetters.DeadRecords;
 import io.millrace.replica.AppendResult;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
+import io.millrace.request.RecordedMetrics;
 import io.millrace.request.SessionLimits;
+import io.millrace.request.ShardFixture;
+import io.millrace.request.TestRequests;
 import io.millrace.request.coordinator.BrokerClients;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.wire.DeliveryCountsField;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Members `a` and `b` of a share group that begins with the first record, on a node with two event loops.
 /// Partition 0 belongs to the first loop, and so does the connection of `a`.
 abstract class DeliveryNodeTest {
-    static final SharePartition FIRST = new SharePartition("app", BrokerFixture.ORDERS, 0);
+    static final SharePartition FIRST = new SharePartition("app", ShardFixture.ORDERS, 0);
 
     @TempDir
     Path dir;
@@ -67,7 +67,7 @@ abstract class DeliveryNodeTest {
     LookaheadMemory memory = new LookaheadMemory(64 << 20);
 
     @SuppressWarnings("NullAway.Init")
-    BrokerFixture fixture;
+    ShardFixture fixture;
 
     @SuppressWarnings("NullAway.Init")
     ShareRequests requests;
@@ -80,7 +80,7 @@ abstract class DeliveryNodeTest {
 
     @BeforeEach
     void begin() throws IOException {
-        fixture = new BrokerFixture(dir, 2);
+        fixture = new ShardFixture(dir, 2);
         fixture.createOrders(4);
         fixture.applyRecords(new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.NEWEST.number()));
         set("share.auto.offset.reset", "earliest");

@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.request;
 
 import io.millrace.model.Clock;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,5 @@
 /// The tests of this package.
 @NullMarked
-package io.millrace.request;
+package io.millrace.request.coordinator;
 
 import org.jspecify.annotations.NullMarked;

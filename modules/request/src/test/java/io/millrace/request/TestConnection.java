@@ -1,9 +1,8 @@
-package io.millrace.broker;
+package io.millrace.request;
 
 import io.millrace.net.Connection;
 import io.millrace.net.Loop;
 import io.millrace.net.OutboundFrame;
-import io.millrace.request.ConnectionState;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;

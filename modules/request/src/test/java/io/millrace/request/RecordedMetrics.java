@@ -1,4 +1,4 @@
-package io.millrace.broker;
+package io.millrace.request;
 
 import io.millrace.model.metrics.Metrics;
 import java.util.HashMap;

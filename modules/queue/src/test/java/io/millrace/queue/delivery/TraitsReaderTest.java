@@ -3,13 +3,13 @@ package io.millrace.queue.delivery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.millrace.broker.BrokerFixture;
-import io.millrace.broker.TestRequests;
 import io.millrace.coordinator.sharestate.SharePartition;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.request.ColdReads;
 import io.millrace.request.FileTaskRunner;
+import io.millrace.request.ShardFixture;
+import io.millrace.request.TestRequests;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -24,7 +24,7 @@ class TraitsReaderTest {
     /// The limits would allow 2,000 of these records, which are 1.8 GB.
     @Test
     void largeRecordsAreReadInParts(@TempDir Path dir) throws IOException {
-        try (var fixture = new BrokerFixture(dir, 1)) {
+        try (var fixture = new ShardFixture(dir, 1)) {
             fixture.createOrders(1);
             for (int i = 0; i < 3; i++) fixture.append(0, RECORD_BYTES);
             var context = new DeliveryContext(
@@ -41,8 +41,7 @@ class TraitsReaderTest {
                     new DeliverySettingsCache(shard, context.configs()),
                     new DeliveryMetrics(Metrics.NONE),
                     new LookaheadMemory(0));
-            var source =
-                    new DeliverySource(new SharePartition("app", BrokerFixture.ORDERS, 0), fixture.orders(0), loop);
+            var source = new DeliverySource(new SharePartition("app", ShardFixture.ORDERS, 0), fixture.orders(0), loop);
 
             for (long first = 0; first < 3; first++) {
                 var read = new TraitsReader(source).read(first);

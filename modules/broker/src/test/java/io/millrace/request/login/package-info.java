@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.request.login;
-
-import org.jspecify.annotations.NullMarked;
