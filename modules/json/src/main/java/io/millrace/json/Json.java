@@ -2,15 +2,10 @@ package io.millrace.json;
 
 import java.io.StringWriter;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 
 /// Reads and writes JSON, as maps, lists, strings, numbers, booleans and nulls. Documents are written on one line.
 public final class Json {
@@ -41,40 +36,23 @@ public final class Json {
     ///
     /// @throws IllegalArgumentException if it is not exactly one JSON document
     public static @Nullable Object parse(byte[] document) {
-        try (var parser = JsonStreams.parser(document)) {
-            parser.nextToken();
-            var tree = readValue(parser);
-            if (parser.nextToken() != null) throw new IllegalArgumentException("more than one JSON document");
-            return tree;
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException("not JSON: " + e.getOriginalMessage(), e);
-        }
+        return unwrap(JsonValues.parse(() -> JsonStreams.parser(document)));
     }
 
-    private static Map<String, @Nullable Object> readObject(JsonParser parser) {
-        var object = new LinkedHashMap<String, @Nullable Object>();
-        for (var name = parser.nextName(); name != null; name = parser.nextName()) {
-            parser.nextToken();
-            object.put(name, readValue(parser));
-        }
-        return object;
-    }
-
-    private static @Nullable Object readValue(JsonParser parser) {
-        return switch (parser.currentToken()) {
-            case START_OBJECT -> readObject(parser);
-            case START_ARRAY -> {
-                List<@Nullable Object> list = new ArrayList<>();
-                while (parser.nextToken() != JsonToken.END_ARRAY) list.add(readValue(parser));
-                yield list;
+    private static @Nullable Object unwrap(JsonValue value) {
+        return switch (value) {
+            case JsonValue.JsonObject(var members) -> {
+                var object = object();
+                members.forEach((name, member) -> object.put(name, unwrap(member)));
+                yield object;
             }
-            case VALUE_STRING -> parser.getString();
-            case VALUE_NUMBER_INT -> parser.getLongValue();
-            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            case VALUE_NULL -> null;
-            case null, default -> throw new IllegalArgumentException("not JSON: it is empty");
+            case JsonValue.JsonArray(var items) ->
+                items.stream().<@Nullable Object>map(Json::unwrap).toList();
+            case JsonValue.JsonString(var text) -> text;
+            case JsonValue.JsonNumber(var number) when number.scale() == 0 -> Long.valueOf(number.toString());
+            case JsonValue.JsonNumber(var number) -> number.doubleValue();
+            case JsonValue.JsonBoolean(var flag) -> flag;
+            case JsonValue.JsonNull _ -> null;
         };
     }
 

@@ -11,6 +11,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -47,11 +48,11 @@ public final class JsonValues {
     ///
     /// @throws IllegalArgumentException if `text` is not JSON, nested too deeply, or has an extreme number
     public static JsonValue parse(String text) {
-        return parse(FACTORY, text);
+        return parse(() -> FACTORY.createParser(ObjectReadContext.empty(), text));
     }
 
-    private static JsonValue parse(JsonFactory factory, String text) {
-        try (var parser = factory.createParser(ObjectReadContext.empty(), text)) {
+    static JsonValue parse(Supplier<JsonParser> source) {
+        try (var parser = source.get()) {
             if (parser.nextToken() == null) throw new IllegalArgumentException("the JSON document is empty");
             var value = read(parser);
             if (parser.nextToken() != null) throw new IllegalArgumentException("there is text after the JSON document");
@@ -63,7 +64,7 @@ public final class JsonValues {
 
     /// As [#parse], for a file that people write: it may have comments as in Java.
     public static JsonValue parseCommented(String text) {
-        return parse(WITH_COMMENTS, text);
+        return parse(() -> WITH_COMMENTS.createParser(ObjectReadContext.empty(), text));
     }
 
     /// A document that [#parseCommented] accepts, without the comments after its value.

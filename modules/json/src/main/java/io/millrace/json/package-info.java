@@ -7,11 +7,10 @@
 /// - **Used by** `registry`, `http`, `node` and `cli`.
 /// - **Thread** any; a [JsonOutput], [JsonFields] or [JsonObjectBuilder] belongs to the thread that created it.
 ///
-/// Read [Json] first.
+/// Read [JsonValue] first.
 ///
-/// - Whole documents as maps and lists: [Json]
-/// - Whole documents as typed values, whose numbers keep their digits: [JsonValue], [JsonValues],
-///   [JsonObjectBuilder]
+/// - The tree of a document, whose numbers keep their digits: [JsonValue], [JsonValues], [JsonObjectBuilder]
+/// - Conversion from and to Java's maps and lists: [Json]
 /// - Field by field, without a tree: [JsonFields] reads, [JsonOutput] writes
 /// - Single values as text: [JsonText]
 /// - Jackson's tokens: [JsonStreams]
