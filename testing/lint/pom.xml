@@ -45,7 +45,6 @@
     <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.tinylog</groupId><artifactId>tinylog-impl</artifactId><scope>test</scope></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><scope>test</scope></dependency>
