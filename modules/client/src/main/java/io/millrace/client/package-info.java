@@ -1,20 +1,25 @@
-/// # client: a Kafka client, and the rules that the command line and the REST API share
+/// # client: a Kafka client, and the administrative operations of the command line and the REST API
 ///
-/// The REST API and the schema registry send their Kafka requests with this client. The command line sends its
-/// requests with Apache Kafka's clients, and calls only the pure functions here.
+/// Each operation is written once, for a [RequestSender]. The command line implements that interface with its own
+/// connections. The REST API and the schema registry have a [KafkaSession], with which they also produce and read.
 ///
-/// - **Not responsible for** connections (`node` implements [KafkaSession]), HTTP, JSON or terminals.
-/// - **Thread** calls block, and run on the virtual thread of their request.
+/// - **Not responsible for** connections, HTTP or terminals.
+/// - **Thread** calls block, and run on the thread of their request or command.
 ///
-/// Read [KafkaSession] first, then [Failure], the reasons for a [ClientException].
+/// Read [RequestSender] first, then the package `plan`, and [Failure], the reasons for a [ClientException].
 ///
-/// - `topic`: metadata, leaders, offsets and sizes of partitions
+/// - `plan`: the steps of an operation, which are all checked before the first runs
+/// - `security`: users, ACLs and quotas
+/// - `config`: the settings of topics, groups and nodes
+/// - `topic`: creating, changing and deleting topics; metadata, leaders, offsets and sizes of partitions
 /// - `produce`: idempotent and transactional producers
 /// - `read`: fetching committed messages, and waiting for new messages
 /// - `offset`: positions in a topic, the plan of an offset reset, and lag
 /// - `group`: members, descriptions and offsets of groups
 /// - `share`: receiving and acknowledging messages of share groups
-/// - `cluster`: nodes, settings, and what is wrong with a cluster
+/// - `cluster`: nodes, and what is wrong with a cluster
+/// - `queue`, `link`, `storage`: the operations on queues, links and the object store
+/// - `activity`, `why`: who the clients are, and why a group is behind or a topic not writable
 /// - `deadletter`: listing, redriving and purging dead letters
 /// - `provider`: config providers for files, which nodes and the command line share
 @NullMarked

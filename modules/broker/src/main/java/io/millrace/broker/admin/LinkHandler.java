@@ -20,9 +20,8 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /// Answers the ListPartitionReassignments requests that have a [PrivateTag#LINK] or a [LinkQueryField], and passes
-/// other
-/// requests on. The check of that API has required the right to describe the cluster. Whatever changes something,
-/// or makes the node connect to another cluster, needs the right to alter it too.
+/// other requests on. The check of that API has required the right to describe the cluster. Whatever changes
+/// something, or makes the node connect to another cluster, needs the right to alter it too.
 public final class LinkHandler
         implements ApiHandler<ListPartitionReassignmentsRequestData, ListPartitionReassignmentsResponseData> {
 
