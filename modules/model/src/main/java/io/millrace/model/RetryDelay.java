@@ -1,7 +1,5 @@
 package io.millrace.model;
 
-import java.util.concurrent.TimeUnit;
-
 /// How long to wait after a failure before the next attempt. The time doubles with each failure in turn, since the
 /// cause may be permanent.
 ///
@@ -23,7 +21,7 @@ public record RetryDelay(int firstMs, int maxMs) {
 
     /// As [#afterMs], for timers.
     public long afterNs(int failures) {
-        return TimeUnit.MILLISECONDS.toNanos(afterMs(failures));
+        return afterMs(failures) * 1_000_000;
     }
 
     /// Whether so many failures have led to the longest time.
