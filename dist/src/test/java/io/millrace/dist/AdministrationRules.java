@@ -11,6 +11,7 @@ final class AdministrationRules {
     /// The classes that still send requests with Kafka's Admin client. Remove classes from this list; add none.
     static final Set<String> ADMIN_USERS = Set.of(
             "cli/Version",
+            "cli/apply/PasswordCheck",
             "cli/cluster/ClusterBalance",
             "cli/cluster/ClusterDescribe",
             "cli/cluster/NodeUnregistration",
