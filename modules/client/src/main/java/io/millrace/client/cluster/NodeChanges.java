@@ -7,7 +7,7 @@ import io.millrace.client.plan.Plan;
 import io.millrace.config.ServerSettings;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.config.ConfigResource.Type;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
 /// Plans what a node leads, and which replicas it gets. All methods are pure.
@@ -51,11 +51,13 @@ public final class NodeChanges {
     }
 
     private static Plan set(NodeStatus node, String setting, String value) {
-        return Plan.of(new ChangeSettings(Type.BROKER, Integer.toString(node.id()), Map.of(setting, value)));
+        return Plan.of(
+                new ChangeSettings(ConfigResource.Type.BROKER, Integer.toString(node.id()), Map.of(setting, value)));
     }
 
     private static Plan reset(NodeStatus node, String... settings) {
-        return Plan.of(ChangeSettings.reset(Type.BROKER, Integer.toString(node.id()), List.of(settings)));
+        return Plan.of(
+                ChangeSettings.reset(ConfigResource.Type.BROKER, Integer.toString(node.id()), List.of(settings)));
     }
 
     private static void requireUp(NodeStatus node) throws ClientException {
