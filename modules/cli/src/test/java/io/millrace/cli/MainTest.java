@@ -230,7 +230,7 @@ class MainTest {
         "group reset-offsets g --to-earliest, use --to earliest.",
         "group reset-offsets g --dry-run, use one of --to PLACE",
         "cluster balance --dry-run, without --now.",
-        "node uncordon 1 --dry-run, unknown option '--dry-run'; see millrace node uncordon --help",
+        "node list --dry-run, unknown option '--dry-run'; see millrace node list --help",
         "txn find-hanging, unknown command 'find-hanging'; use hanging. See millrace txn --help",
         "group reset g, unknown command 'reset'; did you mean reset-offsets?",
         "group lag g, unknown command 'lag'; use describe.",
