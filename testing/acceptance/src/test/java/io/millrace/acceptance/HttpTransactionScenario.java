@@ -38,6 +38,29 @@ class HttpTransactionScenario {
                         .toList());
     }
 
+    @Test
+    void onlyACommittedTransactionLeavesDelayedMessages(BrokerProcess broker) {
+        var api = HttpApi.of(broker);
+        var in = TestTopics.create(broker, "orders", 1);
+        var out = TestTopics.create(broker, "reminders", 2);
+        api.expect(
+                200,
+                "PATCH",
+                "topics/" + out,
+                "{'config': {'max.message.bytes': 1000, 'delivery.delay': 'on', 'delivery.delay.ms': 3600000}}"
+                        .replace('\'', '"'));
+        api.expect(201, "POST", "topics/" + in + "/messages", "{\"value\": 1}");
+        var path = "consumer-groups/" + in + "/transactions";
+        api.expect(413, "POST", path, body(in, 1, out, "x".repeat(2_000)));
+        api.expect(201, "POST", path, body(in, 1, out, "second"));
+        Await.until(
+                "both messages",
+                () -> api.get("topics/" + out + "/delayed/messages").findValuesAsText("value").stream()
+                        .sorted()
+                        .toList()
+                        .equals(List.of("first", "second")));
+    }
+
     private static String body(String in, int offset, String out, String value) {
         return """
     {"offsets": {"topic": "%s", "partitions": [{"partition": 0, "offset": %d}]},

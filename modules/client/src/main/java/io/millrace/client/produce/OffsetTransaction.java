@@ -37,6 +37,7 @@ public record OffsetTransaction(
         if (!advances(
                 coordinator.committed(kafka, Map.of(topic, offsets.keySet())).getOrDefault(topic, Map.of())))
             return false;
+        producer.useVersion2();
         producer.begin(coordinator);
         try {
             producer.commitOffsets(topic, offsets);

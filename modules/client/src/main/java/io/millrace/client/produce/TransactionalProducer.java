@@ -35,6 +35,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes batches and committed offsets in short transactions. A batch that is refused does not end its
 /// transaction. Only one thread may use it.
 ///
-/// It adds partitions to a transaction itself, so it can do with every broker that has transactions.
+/// It adds partitions to a transaction itself, so it can do with every broker that has transactions. Delayed records
+/// need [#useVersion2].
 public final class TransactionalProducer {
 
     /// A partition of any topic.
@@ -56,6 +58,9 @@ public final class TransactionalProducer {
 
     /// The last versions before coordinators add partitions by themselves (KIP-890).
     private static final int PRODUCE = 9;
+
+    /// Of TxnOffsetCommit and EndTxn in transaction version 2.
+    private static final int WITH_EPOCH_BUMP = 5;
 
     /// Readers wait for an open transaction. If the producer has died, they wait for this long.
     private static final int TRANSACTION_TIMEOUT_MS = 15_000;
@@ -83,6 +88,7 @@ public final class TransactionalProducer {
     private @Nullable CoordinatorRequests group;
 
     private long beginNs;
+    private boolean isVersion2;
 
     private TransactionalProducer(RequestSender kafka, String id) {
         this.kafka = kafka;
@@ -107,8 +113,23 @@ public final class TransactionalProducer {
         return producer;
     }
 
+    /// Lets the brokers add partitions, and gives each transaction its own epoch. Called before the first transaction.
+    public void useVersion2() {
+        isVersion2 = true;
+    }
+
+    private <R extends ApiMessage> Call<R> inVersion(Call<R> call) {
+        return isVersion2 ? call.withVersion(WITH_EPOCH_BUMP) : call;
+    }
+
     /// Begins a transaction that commits offsets of a group. If the user may not do that, nothing is written yet.
     public void begin(CoordinatorRequests offsetsGroup) throws IOException, InterruptedException {
+        if (!isVersion2) add(offsetsGroup);
+        group = offsetsGroup;
+        beginNs = System.nanoTime();
+    }
+
+    private void add(CoordinatorRequests offsetsGroup) throws IOException, InterruptedException {
         var response = coordinator.send(
                 kafka,
                 Call.of(new AddOffsetsToTxnRequestData()
@@ -120,8 +141,6 @@ public final class TransactionalProducer {
         var code = Errors.forCode(response.errorCode());
         if (code == Errors.GROUP_AUTHORIZATION_FAILED) throw offsetsGroup.refusal(code, Optional.empty());
         check(code);
-        group = offsetsGroup;
-        beginNs = System.nanoTime();
     }
 
     /// Whether the current transaction should get no more batches.
@@ -165,7 +184,7 @@ public final class TransactionalProducer {
     /// A partition without a leader is not added, because the transaction could not end there.
     private Failure.Refused send(Target target, ByteBuffer batch) throws IOException, InterruptedException {
         var code = leaders.containsKey(target) ? Errors.NONE : findLeaders(target);
-        if (code == Errors.NONE && !added.contains(target)) code = add(target);
+        if (code == Errors.NONE && !isVersion2 && !added.contains(target)) code = add(target);
         if (code != Errors.NONE) return Failure.Refused.of(code, Optional.empty(), target.toString());
         var data = new PartitionProduceData()
                 .setIndex(target.partition())
@@ -179,7 +198,7 @@ public final class TransactionalProducer {
         try {
             var response = kafka.send(
                     Objects.requireNonNull(leaders.get(target)),
-                    Call.of(request).withVersion(PRODUCE),
+                    isVersion2 ? Call.of(request) : Call.of(request).withVersion(PRODUCE),
                     TIMEOUT);
             var result =
                     response.responses().iterator().next().partitionResponses().getFirst();
@@ -261,12 +280,12 @@ public final class TransactionalProducer {
 
         var response = groupCoordinator.send(
                 kafka,
-                Call.of(new TxnOffsetCommitRequestData()
+                inVersion(Call.of(new TxnOffsetCommitRequestData()
                         .setTransactionalId(id)
                         .setGroupId(groupCoordinator.group())
                         .setProducerId(producerId)
                         .setProducerEpoch(epoch)
-                        .setTopics(List.of(committed))),
+                        .setTopics(List.of(committed)))),
                 TransactionalProducer::codeOf);
         var code = codeOf(response);
         if (isFenced(code)) throw new ClientException(new Failure.Fenced());
@@ -285,15 +304,19 @@ public final class TransactionalProducer {
         if (group == null) return;
         var response = coordinator.send(
                 kafka,
-                Call.of(new EndTxnRequestData()
+                inVersion(Call.of(new EndTxnRequestData()
                         .setTransactionalId(id)
                         .setProducerId(producerId)
                         .setProducerEpoch(epoch)
-                        .setCommitted(isCommitted)),
+                        .setCommitted(isCommitted))),
                 each -> Errors.forCode(each.errorCode()));
         check(Errors.forCode(response.errorCode()));
         group = null;
         added.clear();
+        if (!isVersion2) return;
+        producerId = response.producerId();
+        epoch = response.producerEpoch();
+        sequences.clear();
     }
 
     private void check(Errors code) throws ClientException {
