@@ -7,6 +7,7 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.schema.RegistryConnection;
 import io.millrace.cli.schema.RegistryOptions;
 import io.millrace.json.Json;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -56,38 +59,48 @@ public final class Apply extends AdminCommand {
         var top = read();
         top.allow(LISTS);
         try (var schemas = top.has("schemas") ? registry.connect(context(), admin()) : null) {
-            // Only schemas can be refused because of earlier steps, so they are first. Limits come before permissions,
-            // and
-            // permissions before passwords.
-            var sections = new ArrayList<Section>();
-            if (schemas != null) sections.add(new SchemaSection(top, schemas));
-            sections.addAll(List.of(
-                    new QuotaSection(top),
-                    new TopicSection(top),
-                    new AclSection(top),
-                    new UserSection(top, context().environment(), new PasswordCheck(admin()))));
-            apply(sections);
+            apply(() -> plan(top, schemas));
         }
         return ExitCode.OK;
     }
 
-    private void apply(List<Section> sections) throws Exception {
+    /// @param additions how many changes are before the changes of `--prune`
+    private record Planned(Changes changes, int additions) {}
+
+    /// Schemas are first, because earlier steps can make the registry refuse them. Limits come before permissions,
+    /// and permissions before passwords.
+    private Planned plan(Entry top, @Nullable RegistryConnection schemas) throws Exception {
+        var sections = new ArrayList<Section>();
+        if (schemas != null) sections.add(new SchemaSection(top, schemas));
+        sections.addAll(List.of(
+                new QuotaSection(top),
+                new TopicSection(top),
+                new AclSection(top),
+                new UserSection(top, context().environment(), new PasswordCheck(admin()))));
         var changes = new Changes(this);
         for (var section : sections) section.plan(changes);
         int additions = changes.plan().descriptions().size();
         if (prune) for (var section : sections) section.prune(changes);
+        return new Planned(changes, additions);
+    }
+
+    private void apply(Callable<Planned> planning) throws Exception {
+        var planned = planning.call();
+        var changes = planned.changes();
         var plan = changes.plan();
         var steps = plan.descriptions();
         if (!json) steps.forEach(step -> out().println(dryRun.isSet() ? "would " + step : step));
         plan.warnings().forEach(warning -> noteWithCommand("warning: " + warning));
         if (!dryRun.isSet()) {
-            var deletions = steps.subList(additions, steps.size());
+            var deletions = steps.subList(planned.additions(), steps.size());
             if (json) deletions.forEach(this::note);
             if (!deletions.isEmpty())
                 confirmation.require(
                         context(),
                         "Apply this, with %s of --prune? Deleted records are lost permanently."
-                                .formatted(CountFormat.format(deletions.size(), "step")));
+                                .formatted(CountFormat.format(deletions.size(), "step")),
+                        steps,
+                        () -> planning.call().changes().plan().descriptions());
             changes.run();
         }
         if (json) print(Json.object("dryRun", dryRun.isSet(), "steps", steps, "warnings", plan.warnings()));

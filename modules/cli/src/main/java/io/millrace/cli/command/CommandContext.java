@@ -73,6 +73,11 @@ public final class CommandContext {
         return new CommandContext(in, out, err, environment, programName, isInputTerminal, isOutputTerminal);
     }
 
+    /// A copy whose streams count as terminals.
+    CommandContext onTerminal() {
+        return new CommandContext(in, out, err, environment, programName, true, true);
+    }
+
     public InputStream in() {
         return in;
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Option;
 
 /// Asks the user to confirm an operation that cannot be undone, unless the option `--yes` does it.
@@ -14,6 +15,19 @@ public final class Confirmation {
             names = {"-y", "--yes"},
             description = "Do not ask for confirmation.")
     private boolean yes;
+
+    /// Asks a question that depends on the state of the cluster, which may change while the user thinks.
+    ///
+    /// @param planned what the question is about
+    /// @param current finds that again
+    public <T> void require(CommandContext context, String question, T planned, Callable<T> current) throws Exception {
+        require(context, question);
+        if (!yes && !planned.equals(current.call()))
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "the cluster has changed since the question; nothing was changed",
+                    "repeat the command");
+    }
 
     /// Returns if the user confirms, by `--yes` or at the prompt; throws otherwise.
     public void require(CommandContext context, String question) throws CommandException, IOException {

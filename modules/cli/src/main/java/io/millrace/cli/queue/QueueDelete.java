@@ -47,7 +47,13 @@ final class QueueDelete extends QueueCommand {
             else note("nothing to delete");
             return ExitCode.OK;
         }
-        if (!dryRun.run(this, deletion.plan(), confirmation, question(deletion.deletedTopics()))) return ExitCode.OK;
+        if (!dryRun.check(this, deletion.plan())) return ExitCode.OK;
+        confirmation.require(
+                context(),
+                question(deletion.deletedTopics()),
+                deletion.plan(),
+                () -> QueueDeletion.prepare(kafka, name).plan());
+        deletion.plan().runChecked(kafka);
         if (json) {
             printJson(true, deletion.deletedTopics(), deletion.keptTopics());
         } else {

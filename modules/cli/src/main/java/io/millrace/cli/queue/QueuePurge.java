@@ -34,7 +34,13 @@ final class QueuePurge extends QueueCommand {
     int execute(RequestSender kafka) throws Exception {
         var purged = QueuePurging.prepare(kafka, name);
         var question = "Drop all records of queue %s? No worker will get them.".formatted(name);
-        if (!dryRun.run(this, purged.plan(), confirmation, question)) return ExitCode.OK;
+        if (!dryRun.check(this, purged.plan())) return ExitCode.OK;
+        confirmation.require(
+                context(),
+                question,
+                purged.plan(),
+                () -> QueuePurging.prepare(kafka, name).plan());
+        purged.plan().runChecked(kafka);
         if (json) {
             print(purged.toJson(FieldNames.CAMEL_CASE));
         } else {

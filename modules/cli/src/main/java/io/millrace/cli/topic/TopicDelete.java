@@ -7,6 +7,7 @@ import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.query.TopicQueries;
 import io.millrace.client.topic.TopicDeletion;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Uuid;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,7 +57,9 @@ final class TopicDelete extends AdminCommand {
         var views = ViewDefinition.all(kafka());
         var deletion = TopicDeletion.of(existing, views);
         var question = question(topics, deletion.views().keySet(), views.keySet());
-        if (!dryRun.run(this, deletion.plan(), confirmation, question)) return ExitCode.OK;
+        if (!dryRun.check(this, deletion.plan())) return ExitCode.OK;
+        confirmation.require(context(), question, idsOf(existing), () -> idsOf(existing));
+        deletion.plan().runChecked(kafka());
         if (json) {
             print(deletion.toJson());
         } else {
@@ -64,6 +68,13 @@ final class TopicDelete extends AdminCommand {
                     .forEach((name, view) -> out().println("deleted %s, a view of %s".formatted(name, view.source())));
         }
         return ExitCode.OK;
+    }
+
+    private List<Uuid> idsOf(List<String> topics) throws Exception {
+        var ids = new ArrayList<Uuid>();
+        for (var topic : topics)
+            ids.add(TopicMetadata.find(kafka(), topic, false).topicId());
+        return ids;
     }
 
     /// @param viewsOfThem other views, which are deleted with the topics

@@ -32,7 +32,10 @@ final class ViewDelete extends AdminCommand {
     public int execute() throws Exception {
         var view = ViewDescribe.require(admin(), name);
         var question = "Delete the view %s? The records stay in %s.".formatted(name, view.source());
-        if (!dryRun.run(this, Plan.of(new DeleteTopics(List.of(name))), confirmation, question)) return ExitCode.OK;
+        var plan = Plan.of(new DeleteTopics(List.of(name)));
+        if (!dryRun.check(this, plan)) return ExitCode.OK;
+        confirmation.require(context(), question, view, () -> ViewDescribe.require(admin(), name));
+        plan.runChecked(kafka());
         if (json) print(Json.object("deleted", List.of(name)));
         else out().println("deleted " + name);
         return ExitCode.OK;
