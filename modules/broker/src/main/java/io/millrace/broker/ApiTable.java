@@ -82,6 +82,7 @@ import io.millrace.queue.delivery.DeliveryCountsHandler;
 import io.millrace.queue.delivery.ShareAcknowledgeHandler;
 import io.millrace.queue.delivery.ShareFetchHandler;
 import io.millrace.queue.retention.GroupPositionsHandler;
+import io.millrace.queue.retention.OtherReadersHandler;
 import io.millrace.queue.retention.TopicUseHandler;
 import io.millrace.queue.sharestate.DeadLetterTopicHandler;
 import io.millrace.queue.sharestate.ShareStateHandlers;
@@ -215,7 +216,8 @@ public final class ApiTable {
                 0,
                 5,
                 new GroupPositionsHandler(
-                        new SequentialHandler<>(new ListGroupsHandler(groups), loops, _ -> true),
+                        new SequentialHandler<>(
+                                new OtherReadersHandler(new ListGroupsHandler(groups), groups), loops, _ -> true),
                         groups,
                         shareStore,
                         loops));

@@ -39,19 +39,20 @@ public enum PrivateTag {
     GROUP_POSITIONS(20_000),
     OWN_OFFSET(20_024),
     GENERATION(20_043),
+    OTHER_READERS(20_050),
 
     // ShareFetch, ShareAcknowledge
     LEASE(20_000),
 
     // DescribeShareGroupOffsets, AlterShareGroupOffsets
     DELIVERY_COUNTS(20_000),
-    DEAD_LETTER_TOPIC(20_010),
-    TOPIC_USE(20_010),
+    DEAD_LETTER_TOPIC(20_051),
+    TOPIC_USE(20_052),
     SKIPPED_END(20_010),
     SHARE_STATE(20_025),
 
-    /// Their labels, with commas between them. Only beside [#DELIVERY_COUNTS], where [#SKIPPED_END] never is.
-    IGNORED_HEADERS(20_010),
+    /// Their labels, with commas between them.
+    IGNORED_HEADERS(20_053),
 
     // The requests and records of the share coordinator
     PROGRESS(20_000),

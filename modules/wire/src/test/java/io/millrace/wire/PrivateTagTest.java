@@ -20,9 +20,7 @@ class PrivateTagTest {
             "REFUSED_AFTER_APPEND PURGE_POINT RECORD_LOCK LAST_ADMINISTRATOR BUILD_COMMIT"
                     + " PARTITION_RECOVERY STORAGE",
             20_002,
-            "SEGMENT_AGE REDRIVE_CHECK",
-            20_010,
-            "DEAD_LETTER_TOPIC TOPIC_USE SKIPPED_END IGNORED_HEADERS");
+            "SEGMENT_AGE REDRIVE_CHECK");
 
     @Test
     void noFurtherTagsShareANumber() {

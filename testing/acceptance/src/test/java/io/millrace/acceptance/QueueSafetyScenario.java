@@ -217,6 +217,40 @@ class QueueSafetyScenario {
         write("events", "a", "");
         run("queue create audit --topic events");
         post(root, 409, "queues", "{'name': 'events'}");
+        write("acme.events", "a", "");
+        run("topic view create hidden --from acme.events --where region='EU'");
+        run("queue create hidden --topic hidden");
+        post(acme, 409, "queues", "{'name': 'acme.events'}");
+        run("queue delete hidden --yes");
+        post(acme, 201, "queues", "{'name': 'acme.events'}");
+    }
+
+    @Test
+    void aDeletionKeepsTheTopicsOfOthers() {
+        run("topic create sales --config retention.consumers=sales");
+        run("queue create sales --topic sales");
+        run("queue create alerts --topic dlq.sales");
+        assertEquals(
+                List.of("deleted queue sales", "kept topic dlq.sales", "kept topic sales"),
+                run("queue delete sales --yes").lines().toList());
+    }
+
+    @Test
+    void aFileKeepsEarlyJobsInOrderAndForAllItsQueues(@TempDir Path directory) throws Exception {
+        write("filed", "early", "");
+        run("apply -f "
+                + Files.writeString(
+                        directory.resolve("c.yaml"),
+                        "queues: [{name: filed, order: key, partitions: 6}, {name: second, topic: filed}]"));
+        var topic = root.get("topics/filed");
+        assertEquals("filed,second", topic.at("/config/retention.consumers").asText());
+        assertEquals(1, topic.get("num_partitions").asInt());
+        assertEquals("early", work("filed"));
+        assertEquals(
+                "early",
+                post(root, 200, "share-groups/second/receive", "{'topics': ['filed'], 'wait_ms': 20000}")
+                        .at("/messages/0/value")
+                        .asText());
     }
 
     @Test

@@ -114,6 +114,12 @@ final class ExistingTopics {
         return new QueueQueries(kafka).definition(name);
     }
 
+    /// An interrupted deletion leaves a share group without topics and workers.
+    boolean isLeftOver(String group) throws IOException, InterruptedException {
+        return List.of().equals(shareGroups().get(group))
+                && List.of().equals(new QueueQueries(kafka).describe(group).workers());
+    }
+
     /// Whether the queue of this name has the topic as its own.
     boolean isOfQueue(String topic) throws IOException, InterruptedException {
         return shareGroups().containsKey(topic)

@@ -3,6 +3,7 @@ package io.millrace.cli.apply;
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.DurationFormat;
 import io.millrace.client.RequestSender;
+import io.millrace.client.config.ChangeSettings;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.plan.Step;
 import io.millrace.client.queue.NewQueue;
@@ -16,9 +17,9 @@ import io.millrace.config.TopicSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,20 +90,33 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
     }
 
     /// @param earlier may create the topic that the queue reads
-    Plan plan(RequestSender kafka, ExistingTopics existing, Plan earlier) throws Exception {
-        var ofTopic = hasOwnTopic() && existing.has(queue.name()) ? topic.plan(kafka, existing) : Plan.of();
-        var present = existing.queue(queue.name());
-        if (present.filter(found -> Objects.equals(found.topic(), queue.topic()))
-                .isPresent()) return ofTopic.then(QueueChanges.plan(kafka, queue.name(), queue.settings()));
+    /// @param readers the queues of the file for which the queue's own topic must wait from the beginning
+    Plan plan(RequestSender kafka, ExistingTopics existing, Plan earlier, Collection<String> readers) throws Exception {
+        boolean changesTopic = hasOwnTopic() && existing.has(queue.name());
+        if (existing.queue(queue.name())
+                .filter(found ->
+                        found.topicName().equals(queue.topicName()) && (found.topic() == null || !hasOwnTopic()))
+                .isPresent())
+            // the cluster protects the order of keys only when the queue has it
+            return QueueChanges.plan(kafka, queue.name(), queue.settings())
+                    .then(changesTopic ? topic.plan(kafka, existing) : Plan.of());
         var creation = QueueCreation.plan(kafka, queue, earlier);
-        return ofTopic.then(
-                new Plan(creation.steps().stream().map(this::withConfig).toList(), creation.warnings()));
+        var steps =
+                creation.steps().stream().map(step -> withConfig(step, readers)).toList();
+        var settings = new TopicEntry(topic.entry(), topic.name(), null, null, topic.config());
+        return new Plan(steps, creation.warnings()).then(changesTopic ? settings.plan(kafka, existing) : Plan.of());
     }
 
-    private Step withConfig(Step step) {
+    private Step withConfig(Step step, Collection<String> readers) {
+        var consumers = TopicSettings.RETENTION_CONSUMERS.name();
+        var config = new TreeMap<String, @Nullable String>(Map.of(consumers, String.join(",", readers)));
+        if (step instanceof ChangeSettings takeover && takeover.changes().containsKey(consumers)) {
+            takeover.changes().forEach(config::putIfAbsent);
+            return ChangeSettings.ofTopic(queue.name(), config);
+        }
         if (!(step instanceof CreateTopics(var created))
                 || !created.getFirst().name().equals(queue.name())) return step;
-        var config = new TreeMap<String, @Nullable String>(created.getFirst().config());
+        created.getFirst().config().forEach(config::putIfAbsent);
         config.putAll(topic.config());
         return new CreateTopics(new TopicSpec(queue.name(), queue.partitions(), queue.replicas(), config));
     }

@@ -78,7 +78,13 @@ final class TopicSection implements Section {
                             .plan(kafka, existing));
         for (var queue : queues.values())
             if (queue.hasOwnTopic())
-                changes.add(queue.topic().entry(), () -> queue.plan(kafka, existing, changes.plan()));
+                changes.add(
+                        queue.topic().entry(),
+                        () -> queue.plan(
+                                kafka,
+                                existing,
+                                changes.plan(),
+                                queuesOf(queue.queue().name(), existing)));
         for (var view : views.values()) {
             var source = view.view().source();
             changes.add(
@@ -90,7 +96,8 @@ final class TopicSection implements Section {
                 .toList();
         var earlier = changes.plan().then(Plan.of(new CreateTopics(newViews)));
         for (var queue : queues.values())
-            if (!queue.hasOwnTopic()) changes.add(queue.topic().entry(), () -> queue.plan(kafka, existing, earlier));
+            if (!queue.hasOwnTopic())
+                changes.add(queue.topic().entry(), () -> queue.plan(kafka, existing, earlier, List.of()));
     }
 
     /// The queues of the file and of the cluster that read a topic or its views. They would lose jobs if the file
@@ -122,10 +129,10 @@ final class TopicSection implements Section {
         var keptGroups = new TreeMap<>(existing.shareGroups());
         for (var group : existing.shareGroups().entrySet()) {
             var name = group.getKey();
-            // an interrupted deletion leaves a group without topics
+
             if (!top.has("queues")
                     || queues.containsKey(name)
-                    || (existing.queue(name).isEmpty() && !group.getValue().isEmpty())) continue;
+                    || (existing.queue(name).isEmpty() && !existing.isLeftOver(name))) continue;
             var deletion = QueueDeletion.prepare(changes.kafka(), name);
             changes.add(deletion.plan());
             deleted.addAll(deletion.deletedTopics());

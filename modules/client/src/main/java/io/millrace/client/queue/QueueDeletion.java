@@ -43,7 +43,8 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
             topics.add(ResourceConfig.ofTopic(kafka, deadLetters.name()));
             if (isOnlyUser(kafka, parts, deadLetters)) deleted.add(deadLetters.name());
         }
-        if (parts.ownsAlone(parts.ownTopic(kafka))) deleted.add(name);
+        var own = parts.ownTopic(kafka);
+        if (parts.ownsAlone(own) && parts.hasMade(own)) deleted.add(name);
         return of(parts, topics, deleted);
     }
 
@@ -53,12 +54,9 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
         var use = deadLetters.use();
         boolean isChosen = parts.config().ownNames().contains(DeadLetterSettings.TOPIC.name());
         if (isChosen || use == null || use.hasOtherDeadLetters() || use.isIgnored()) return false;
-        var topic = QueueTopic.find(kafka, deadLetters.require());
-        return !topic.hasRecords(kafka)
-                || GroupListing.read(kafka)
-                        .onlyShareGroups()
-                        .otherReader(kafka, topic.name(), parts.name())
-                        .isEmpty();
+        return parts.otherReaders(kafka, deadLetters.require())
+                .filter(others -> !others.hasQueues())
+                .isPresent();
     }
 
     private static QueueDeletion of(QueueParts parts, List<ResourceConfig> topics, List<String> deleted) {

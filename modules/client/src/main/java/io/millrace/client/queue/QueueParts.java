@@ -4,7 +4,10 @@ import io.millrace.client.Call;
 import io.millrace.client.ClientException;
 import io.millrace.client.CoordinatorRequests;
 import io.millrace.client.Failure;
+import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
+import io.millrace.client.Retries;
+import io.millrace.client.UnansweredException;
 import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.plan.Permission;
@@ -12,7 +15,9 @@ import io.millrace.client.plan.PermissionCheck;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.GroupSettings;
+import io.millrace.config.TopicSettings;
 import io.millrace.model.access.Operation;
+import io.millrace.wire.OtherReadersField;
 import io.millrace.wire.TopicUseField;
 import io.millrace.wire.TopicUseField.TopicUse;
 import java.io.IOException;
@@ -82,6 +87,23 @@ record QueueParts(
                 kafka.send(Call.of(TopicUseField.request(name, topic))).groups().getFirst());
     }
 
+    /// Whether other groups read a topic; empty if the cluster does not tell.
+    Optional<OtherReadersField.Answer> otherReaders(RequestSender kafka, String topic)
+            throws IOException, InterruptedException {
+        var call = Call.of(OtherReadersField.request(new OtherReadersField.Question(topic, name)));
+        return Retries.within(kafka.timeout(), () -> {
+            var all = new OtherReadersField.Answer(false, false, 0, 0);
+            for (int node : NodeRequests.unfencedNodes(kafka)) {
+                var answer = OtherReadersField.answer(kafka.send(node, call, kafka.timeout()));
+                if (answer.isEmpty()) return answer;
+                all = all.plus(answer.get());
+            }
+            if (all.answered() != all.coordinators())
+                throw new UnansweredException("not all group coordinators say who reads " + topic);
+            return Optional.of(all);
+        });
+    }
+
     /// The settings of a topic, or of the source of a view. They are unknown only if the topic is known not to keep
     /// its records for the queue.
     ResourceConfig sourceOf(RequestSender kafka, String topic) throws IOException, InterruptedException {
@@ -120,6 +142,13 @@ record QueueParts(
     /// Whether a topic is the queue's own: it has the name of the queue, and keeps its records for the queue.
     boolean owns(ResourceConfig topic) {
         return topic.name().equals(name) && topic.consumers().contains(name);
+    }
+
+    /// Whether it also has the settings that a creation gives it. Otherwise it may be a shared topic of that name.
+    boolean hasMade(ResourceConfig topic) {
+        return owns(topic)
+                && topic.ownNames()
+                        .containsAll(List.of(TopicSettings.DELIVERY_DELAY.name(), TopicSettings.CLEANUP_POLICY.name()));
     }
 
     /// Whether it also keeps its records for no other group.

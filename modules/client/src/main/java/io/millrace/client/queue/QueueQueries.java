@@ -98,7 +98,7 @@ public final class QueueQueries {
         var config = topic.equals(name) ? parts.sourceOf(kafka, topic) : ResourceConfig.NONE;
         var settings = QueueSettings.of(
                 parts.config(), config, DeadLetterTopic.find(kafka, parts).retentionMs());
-        if (!parts.owns(config)) return Optional.of(new NewQueue(name, topic, null, null, settings.withoutTopic()));
+        if (!parts.hasMade(config)) return Optional.of(new NewQueue(name, topic, null, null, settings.withoutTopic()));
         var partitions = TopicMetadata.require(kafka, name).partitions();
         return Optional.of(new NewQueue(
                 name,

@@ -39,7 +39,9 @@ record QueueSource(
                 && FirstUse.hasCreated(topic.id())
                 && config.ownNames().stream()
                         .noneMatch(own -> own.startsWith("retention.") || own.startsWith("cleanup."))
-                && GroupListing.read(kafka).otherReader(kafka, name, name).isEmpty();
+                && parts.otherReaders(kafka, name)
+                        .filter(others -> !others.hasConsumerGroups() && !others.hasQueues())
+                        .isPresent();
         var maxBytes = config.number(TopicSettings.MAX_MESSAGE_BYTES);
         if (maxBytes == null) maxBytes = ResourceConfig.ofAnyNode(kafka).number("message.max.bytes");
         return new QueueSource(topic, config, isPlanned, isUnclaimed, maxBytes);

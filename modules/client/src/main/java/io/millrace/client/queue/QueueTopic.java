@@ -49,11 +49,6 @@ record QueueTopic(String name, Uuid id, Errors code, Map<Integer, Integer> leade
                     exists() ? Errors.LEADER_NOT_AVAILABLE : code, Optional.empty(), "topic " + name);
     }
 
-    /// Whether it has records, or the gaps that delays and transactions leave.
-    boolean hasRecords(RequestSender kafka) throws IOException, InterruptedException {
-        return exists() && !offsets(kafka, OffsetLookup.EARLIEST).equals(offsets(kafka, OffsetLookup.LATEST));
-    }
-
     /// The partitions that have a leader, by that node.
     Map<Integer, List<Integer>> byLeader() {
         var byLeader = new TreeMap<Integer, List<Integer>>();

@@ -1,0 +1,63 @@
+package io.millrace.wire;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.apache.kafka.common.message.ListGroupsRequestData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+
+/// Whether groups other than a queue read a topic or its views, as a tagged field of ListGroups. Each node answers for
+/// its group coordinators. The answer includes groups that the user may not see, and names none.
+public final class OtherReadersField {
+
+    private static final int BYTES = 2 + 2 * Integer.BYTES;
+
+    public record Question(String topic, String queue) {}
+
+    /// @param answered     how many coordinators the answer is from
+    /// @param coordinators how many the cluster has
+    public record Answer(boolean hasConsumerGroups, boolean hasQueues, int answered, int coordinators) {
+
+        public Answer plus(Answer other) {
+            return new Answer(
+                    hasConsumerGroups || other.hasConsumerGroups,
+                    hasQueues || other.hasQueues,
+                    answered + other.answered,
+                    Math.max(coordinators, other.coordinators));
+        }
+    }
+
+    private OtherReadersField() {}
+
+    /// A topic's name has no space.
+    public static ListGroupsRequestData request(Question question) {
+        return PrivateTag.OTHER_READERS.add(
+                (question.topic() + " " + question.queue()).getBytes(StandardCharsets.UTF_8),
+                new ListGroupsRequestData());
+    }
+
+    /// Empty for other requests.
+    public static Optional<Question> question(ListGroupsRequestData request) {
+        return PrivateTag.OTHER_READERS
+                .findText(request)
+                .map(text -> text.split(" ", 2))
+                .filter(names -> names.length == 2)
+                .map(names -> new Question(names[0], names[1]));
+    }
+
+    public static ListGroupsResponseData response(Answer answer) {
+        var content = ByteBuffer.allocate(BYTES)
+                .put((byte) (answer.hasConsumerGroups() ? 1 : 0))
+                .put((byte) (answer.hasQueues() ? 1 : 0))
+                .putInt(answer.answered())
+                .putInt(answer.coordinators());
+        return PrivateTag.OTHER_READERS.add(content.array(), new ListGroupsResponseData());
+    }
+
+    /// Empty if the user may not describe both topic and queue, or the node does not know the field.
+    public static Optional<Answer> answer(ListGroupsResponseData response) {
+        return PrivateTag.OTHER_READERS
+                .find(response, BYTES)
+                .map(in -> new Answer(in.get() != 0, in.get() != 0, in.getInt(), in.getInt()));
+    }
+}
