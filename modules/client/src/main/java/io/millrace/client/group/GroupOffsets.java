@@ -78,9 +78,11 @@ public record GroupOffsets(
             throws IOException, InterruptedException {
         var moved = new ArrayList<>(partitions);
         if (target instanceof ResetTarget.Shift) moved.retainAll(committed.keySet());
+        // first, so that a reset to a time skips no record that arrives meanwhile
+        var bounds = lookup.bounds(moved);
         var timeMs = target.timestampMs();
         Map<TopicPartition, Long> atTime = timeMs.isPresent() ? lookup.find(moved, timeMs.get()) : Map.of();
-        return target.plan(moved, committed, lookup.bounds(moved), atTime);
+        return target.plan(moved, committed, bounds, atTime);
     }
 
     /// The moves that delete the selected offsets.

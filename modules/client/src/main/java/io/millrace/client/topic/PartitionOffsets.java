@@ -61,9 +61,11 @@ public record PartitionOffsets(RequestSender kafka, IsolationLevel isolation) {
     /// The offset of a position in each partition.
     public Map<TopicPartition, Long> resolve(TopicPosition position, Set<TopicPartition> partitions)
             throws IOException, InterruptedException {
+        // first, so that a record that arrives meanwhile is not taken for older than the time
+        var bounds = bounds(partitions);
         Map<TopicPartition, Long> atTime =
                 position instanceof TopicPosition.Since(long timeMs) ? find(partitions, timeMs) : Map.of();
-        return position.offsetsIn(partitions, bounds(partitions), atTime);
+        return position.offsetsIn(partitions, bounds, atTime);
     }
 
     public OffsetBounds bounds(Collection<TopicPartition> partitions) throws IOException, InterruptedException {
