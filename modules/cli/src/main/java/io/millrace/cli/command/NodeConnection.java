@@ -99,6 +99,12 @@ final class NodeConnection implements AutoCloseable {
                 selector.completedReceives().iterator().next().payload(), header);
     }
 
+    /// False if the node has closed the connection since the last response.
+    boolean isOpen() throws IOException {
+        selector.poll(0);
+        return selector.isChannelReady(CONNECTION);
+    }
+
     private void poll(long startNs, int timeoutMs) throws IOException {
         selector.poll(POLL_MS);
         var end = selector.disconnected().get(CONNECTION);

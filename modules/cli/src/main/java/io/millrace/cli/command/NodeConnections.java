@@ -122,6 +122,7 @@ final class NodeConnections implements RequestSender, AutoCloseable {
         return call.api() == ApiKeys.METADATA
                 || call.api() == ApiKeys.API_VERSIONS
                 || call.api() == ApiKeys.FIND_COORDINATOR
+                || call.api() == ApiKeys.LIST_OFFSETS
                 || call.api().name().startsWith("DESCRIBE_");
     }
 
@@ -158,7 +159,9 @@ final class NodeConnections implements RequestSender, AutoCloseable {
         InetSocketAddress address;
         synchronized (this) {
             var open = idle.remove(node);
-            if (open != null) return open;
+            // the node may have restarted while the user was asked for confirmation
+            if (open != null && open.isOpen()) return open;
+            if (open != null) open.close();
             address = nodes.get(node);
         }
         if (address == null) throw new IOException("its address is unknown");

@@ -50,7 +50,7 @@ public record Setting(
     /// The settings of a topic by name; empty if the client may not see them.
     public static Optional<List<Setting>> ofTopic(RequestSender kafka, String topic)
             throws IOException, InterruptedException {
-        return describe(kafka, kafka.nodeId(), ConfigResource.Type.TOPIC, topic, TIMEOUT);
+        return of(kafka, ConfigResource.Type.TOPIC, topic);
     }
 
     /// The settings of many topics, by topic. Topics that do not exist, or whose settings the client may not see, are
@@ -89,13 +89,13 @@ public record Setting(
     /// The settings of a node; empty if the client may not see them.
     public static Optional<List<Setting>> ofNode(RequestSender kafka, int node)
             throws IOException, InterruptedException {
-        return describe(kafka, node, ConfigResource.Type.BROKER, Integer.toString(node), NodeRequests.TIMEOUT);
+        return describe(kafka, ConfigResource.Type.BROKER, Integer.toString(node), NodeRequests.TIMEOUT);
     }
 
-    /// The settings of a topic, a group or the node that is asked; empty if the client may not see them.
+    /// The settings of a topic, a group or a node; empty if the client may not see them.
     public static Optional<List<Setting>> of(RequestSender kafka, ConfigResource.Type kind, String name)
             throws IOException, InterruptedException {
-        return describe(kafka, kafka.nodeId(), kind, name, TIMEOUT);
+        return describe(kafka, kind, name, TIMEOUT);
     }
 
     /// The settings of any resource, by name. Waits for a node that restarts.
@@ -103,11 +103,7 @@ public record Setting(
     /// @throws ClientException if the client may not see them
     public static List<Setting> require(RequestSender kafka, ConfigResource resource)
             throws IOException, InterruptedException {
-        boolean isNode = resource.type() == ConfigResource.Type.BROKER && !resource.isDefault();
-        return Retries.within(kafka.timeout(), () -> {
-            int node = isNode ? Integer.parseInt(resource.name()) : kafka.nodeId();
-            return ask(kafka, node, resource.type(), resource.name(), TIMEOUT);
-        });
+        return Retries.within(kafka.timeout(), () -> ask(kafka, resource.type(), resource.name(), TIMEOUT));
     }
 
     /// The values of a list by name, without secrets.
@@ -118,24 +114,26 @@ public record Setting(
     }
 
     private static Optional<List<Setting>> describe(
-            RequestSender kafka, int node, ConfigResource.Type kind, String name, Duration timeout)
+            RequestSender kafka, ConfigResource.Type kind, String name, Duration timeout)
             throws IOException, InterruptedException {
         try {
-            return Optional.of(ask(kafka, node, kind, name, timeout));
+            return Optional.of(ask(kafka, kind, name, timeout));
         } catch (ClientException _) {
             return Optional.empty();
         }
     }
 
-    private static List<Setting> ask(
-            RequestSender kafka, int node, ConfigResource.Type kind, String name, Duration timeout)
+    private static List<Setting> ask(RequestSender kafka, ConfigResource.Type kind, String name, Duration timeout)
             throws IOException, InterruptedException {
         var resource = new DescribeConfigsResource().setResourceType(kind.id()).setResourceName(name);
         var request = new DescribeConfigsRequestData()
                 .setIncludeSynonyms(true)
                 .setIncludeDocumentation(kind == ConfigResource.Type.TOPIC)
                 .setResources(List.of(resource));
-        var result = kafka.send(node, Call.of(request), timeout).results().getFirst();
+        var response = kind == ConfigResource.Type.BROKER && !name.isEmpty()
+                ? kafka.send(Integer.parseInt(name), Call.of(request), timeout)
+                : kafka.send(Call.of(request), timeout);
+        var result = response.results().getFirst();
         ClientException.check(result.errorCode(), result.errorMessage(), ChangeSettings.subject(kind, name));
         return result.configs().stream()
                 .map(Setting::of)
