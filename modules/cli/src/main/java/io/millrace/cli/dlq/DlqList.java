@@ -58,7 +58,7 @@ final class DlqList extends DlqCommand {
     }
 
     private void listTopics() throws Exception {
-        var found = DeadLetterCount.ofAllTopics(kafka());
+        var found = DeadLetterCount.ofAllTopics(kafka(), false);
         if (json) {
             var topics = new ArrayList<Object>();
             found.forEach((name, each) -> topics.add(Json.object(

@@ -49,7 +49,7 @@ final class DlqShow extends DlqCommand {
     public int execute() throws Exception {
 
         var normalized = place.replaceAll("\\b0+(?=\\d)", "");
-        var listing = scan(topic).list(letter -> DeadLetterText.place(letter).equals(normalized), 1, Long.MAX_VALUE);
+        var listing = scan(topic).find(letter -> DeadLetterText.place(letter).equals(normalized));
         knowsState = listing.knowsStates();
         var found = listing.letters();
         if (found.isEmpty())

@@ -1,16 +1,15 @@
 package io.millrace.client.deadletter;
 
-import io.millrace.client.Call;
 import io.millrace.client.RequestSender;
+import io.millrace.client.config.Setting;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
+import io.millrace.metadata.image.ConfigResource;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.jspecify.annotations.Nullable;
 
 /// How many records a dead-letter topic has. They are counted by their offsets, so the markers of transactions count
@@ -20,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 public record DeadLetterCount(long records, @Nullable Long waiting) {
 
     /// Of the dead-letter topics of share groups, and the topics whose names say that they have dead letters.
-    public static Map<String, DeadLetterCount> ofAllTopics(RequestSender kafka)
+    ///
+    /// @param mayLeaveOut whether a partition whose leader does not respond is left out, instead of being an error
+    public static Map<String, DeadLetterCount> ofAllTopics(RequestSender kafka, boolean mayLeaveOut)
             throws IOException, InterruptedException {
         var topics = TopicMetadata.all(kafka);
         var settings =
@@ -28,8 +29,8 @@ public record DeadLetterCount(long records, @Nullable Long waiting) {
         var found = new TreeMap<String, DeadLetterCount>();
         for (var topic : topics) {
             if (!DeadLetterSelection.isDeadLetterTopic(topic.name(), settings.get(topic.name()))) continue;
-            var firsts = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.EARLIEST);
-            var ends = OffsetLookup.findAvailable(kafka, topic, OffsetLookup.LATEST);
+            var firsts = offsets(kafka, topic, OffsetLookup.EARLIEST, mayLeaveOut);
+            var ends = offsets(kafka, topic, OffsetLookup.LATEST, mayLeaveOut);
             found.put(
                     topic.name(),
                     of(firsts, ends, RedriveProgress.readIfPermitted(kafka, topic.name(), firsts.keySet())));
@@ -37,20 +38,29 @@ public record DeadLetterCount(long records, @Nullable Long waiting) {
         return found;
     }
 
-    /// [DeadLetterSelection#TOPIC_SETTING] of each topic, where the user may see it.
+    private static Map<Integer, Long> offsets(
+            RequestSender kafka, MetadataResponseTopic topic, long timestamp, boolean mayLeaveOut)
+            throws IOException, InterruptedException {
+        if (mayLeaveOut) return OffsetLookup.findAvailable(kafka, topic, timestamp);
+        var partitions =
+                topic.partitions().stream().map(each -> each.partitionIndex()).toList();
+        return OffsetLookup.find(kafka, topic.name(), partitions, timestamp);
+    }
+
+    /// [DeadLetterSelection#TOPIC_SETTING] of each topic. Outside a node, only where the user may see its settings.
     private static Map<String, String> settingsOf(RequestSender kafka, List<String> topics)
             throws IOException, InterruptedException {
-        var request = new DescribeConfigsRequestData();
-        for (var topic : topics)
-            request.resources()
-                    .add(new DescribeConfigsResource()
-                            .setResourceType(ConfigResource.Type.TOPIC.id())
-                            .setResourceName(topic)
-                            .setConfigurationKeys(List.of(DeadLetterSelection.TOPIC_SETTING)));
-        var settings = new TreeMap<String, String>();
-        for (var result : kafka.send(Call.of(request)).results())
-            for (var setting : result.configs()) settings.put(result.resourceName(), setting.value());
-        return settings;
+        var key = DeadLetterSelection.TOPIC_SETTING;
+        var values = new TreeMap<String, String>();
+        var image = kafka.localImage().orElse(null);
+        if (image == null)
+            Setting.ofTopics(kafka, topics, List.of(key))
+                    .forEach((topic, settings) ->
+                            values.put(topic, Setting.values(settings).getOrDefault(key, "")));
+        else
+            for (var topic : topics)
+                values.put(topic, image.config(ConfigResource.topic(topic)).getOrDefault(key, ""));
+        return values;
     }
 
     /// @param firsts   the first offset of each partition. Partitions without a first offset or an end do not count

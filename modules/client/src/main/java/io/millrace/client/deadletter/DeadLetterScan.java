@@ -68,13 +68,26 @@ public final class DeadLetterScan {
         read(new DeadLetterStates(progress == null ? Map.of() : progress), letter -> {
             if (!isWanted.test(letter)) return true;
             isComplete = letters.size() < max && sizeBytes[0] < maxBytes;
-            if (isComplete)
-                letters.add(
-                        new DeadLetter(letter.partition(), letter.record().copy(), letter.origin(), letter.state()));
+            if (isComplete) letters.add(copy(letter));
             sizeBytes[0] += letter.record().sizeBytes();
             return isComplete;
         });
         return new Listing(letters, progress != null, !isComplete);
+    }
+
+    /// The first wanted dead letter, if there is one. Nothing after it is read.
+    public Listing find(Predicate<DeadLetter> isWanted) throws IOException, InterruptedException {
+        var progress = RedriveProgress.readIfPermitted(kafka, topic, partitions);
+        var found = new ArrayList<DeadLetter>();
+        read(new DeadLetterStates(progress == null ? Map.of() : progress), letter -> {
+            if (isWanted.test(letter)) found.add(copy(letter));
+            return found.isEmpty();
+        });
+        return new Listing(found, progress != null, !isComplete);
+    }
+
+    private static DeadLetter copy(DeadLetter letter) {
+        return new DeadLetter(letter.partition(), letter.record().copy(), letter.origin(), letter.state());
     }
 
     /// Sends the dead letters back. The permissions are checked before the transaction of another redrive is ended.

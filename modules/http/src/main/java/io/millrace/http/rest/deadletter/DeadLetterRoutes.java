@@ -35,7 +35,7 @@ public final class DeadLetterRoutes {
 
     /// `GET dlq`: the topics of share groups, and those whose names say that they have dead letters.
     public static RestResponse topics(RestRequest request) throws Problem, IOException, InterruptedException {
-        var found = DeadLetterCount.ofAllTopics(request.kafka());
+        var found = DeadLetterCount.ofAllTopics(request.kafka(), true);
         return RestResponse.json(200, out -> {
             out.startObject().startArray("topics");
             found.forEach((name, each) -> out.startObject()
