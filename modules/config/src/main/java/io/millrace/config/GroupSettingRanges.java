@@ -18,8 +18,7 @@ public final class GroupSettingRanges {
     public static final int MAX_DELIVERIES = 1_001;
 
     /// The largest values for queues, unless the server's limit is set. A queue is known by its own backoff, which
-    /// Kafka
-    /// does not have, so other share groups have Kafka's ranges.
+    /// Kafka does not have, so other share groups have Kafka's ranges.
     private static final Map<String, Integer> MAX_FOR_QUEUES =
             Map.of("share.record.lock.duration.ms", MAX_LOCK_MS, "share.delivery.count.limit", MAX_DELIVERIES);
 

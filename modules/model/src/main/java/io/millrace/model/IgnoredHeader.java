@@ -2,7 +2,7 @@ package io.millrace.model;
 
 import java.util.Locale;
 
-/// A header about its delivery that a record has in vain: the share group cannot read it, or does not honour it.
+/// A delivery header without effect: the share group cannot read it, or does not honour it.
 public enum IgnoredHeader {
     PRIORITY_OFF(
             "the header priority, but the queue has no priorities", "Turn them on with --priority of queue alter."),

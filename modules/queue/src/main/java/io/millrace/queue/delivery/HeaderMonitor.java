@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Remembers which delivery headers the records of a partition have had in vain, for the description of a queue.
+/// Remembers which delivery headers in a partition have had no effect, for the description of a queue.
 /// Belongs to the loop of the partition.
 final class HeaderMonitor {
 
