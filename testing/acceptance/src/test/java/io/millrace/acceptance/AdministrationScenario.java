@@ -234,6 +234,17 @@ class AdministrationScenario {
     }
 
     @Test
+    void aForbiddenDeletionIsForbiddenInEveryStateOfTheGroup() {
+        var reader = broker.createUser("reader");
+        List.of("topic create news", "produce news a", "acl allow reader read topic news --group news")
+                .forEach(broker::run);
+        reader.get("topics/news/messages?group_id=news&member_id=a&timeout=20000");
+        reader.expect(403, "DELETE", "consumer-groups/news", "");
+        reader.expect(403, "DELETE", "consumer-groups/news/offsets?topic=other", "");
+        reader.expect(200, "DELETE", "consumer-groups/news/membership?member_id=a", "");
+    }
+
+    @Test
     void theLastNodeIsNotDrained() {
         broker.api.expect(409, "PATCH", "nodes/1", "{\"drained\": true}");
         assertEquals("up", broker.api.get("nodes").at("/nodes/0/state").asText());

@@ -29,7 +29,8 @@ public record DeleteGroup(String group) implements Step {
         try {
             ChangeRules.requireNoMembers(group, GroupDescription.of(kafka, group));
         } catch (ClientException e) {
-            if (e.isMissingRight()) PermissionCheck.require(kafka, permissions()); // names what a deletion needs
+            // nobody should stop the members for a deletion that is forbidden anyway
+            if (e.isMissingRight() || e.is(Errors.NON_EMPTY_GROUP)) PermissionCheck.require(kafka, permissions());
             // if the group reads a topic that is hidden from the user, the coordinator decides
             if (!e.is(Errors.TOPIC_AUTHORIZATION_FAILED)) throw e;
         }

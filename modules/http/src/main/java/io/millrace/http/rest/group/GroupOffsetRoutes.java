@@ -9,6 +9,8 @@ import io.millrace.client.group.GroupDescription.Member;
 import io.millrace.client.group.GroupLag;
 import io.millrace.client.group.GroupOffsets;
 import io.millrace.client.group.UnreadMessages;
+import io.millrace.client.plan.Permission;
+import io.millrace.client.plan.PermissionCheck;
 import io.millrace.client.produce.NewMessage;
 import io.millrace.client.produce.OffsetTransaction;
 import io.millrace.client.topic.OffsetLookup;
@@ -18,6 +20,7 @@ import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.Json;
+import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -189,6 +192,7 @@ public final class GroupOffsetRoutes {
         if (offsets.committed().isEmpty()) GroupDescription.of(kafka, group); // fails if there is no such group
         var deletions =
                 offsets.deletions(each -> isSelected(request, each.topic()) && (only < 0 || only == each.partition()));
+        if (deletions.isEmpty()) PermissionCheck.require(kafka, List.of(Permission.onGroup(Operation.DELETE, group)));
         var deleted = deletions.stream()
                 .map(move -> fields(move.partition(), move.from()).values())
                 .toList();
