@@ -63,7 +63,7 @@ public final class CoordinatorRequests {
     /// @param codeOf the error in a response that concerns the whole request, or one of them
     public <R extends ApiMessage> R send(RequestSender kafka, Call<R> call, Function<R, Errors> codeOf)
             throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
+        long deadlineNs = System.nanoTime() + kafka.failoverTimeout().toNanos();
         while (true) {
             int node = coordinator;
             if (node == UNKNOWN) node = findCoordinator(kafka, deadlineNs);

@@ -9,6 +9,9 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /// REST API has a [KafkaSession].
 public interface RequestSender {
 
+    /// Stands for a user whose name only the nodes know.
+    String UNKNOWN_USER = "User:USER";
+
     /// The node for requests that every node can answer.
     int nodeId();
 
@@ -17,14 +20,19 @@ public interface RequestSender {
         return Duration.ofSeconds(30);
     }
 
-    /// The same, for the field of a request.
+    /// For how long to repeat a request while its leader or coordinator changes.
+    default Duration failoverTimeout() {
+        return Duration.ofSeconds(10);
+    }
+
+    /// [#timeout], for the field of a request.
     default int timeoutMs() {
         return Math.toIntExact(timeout().toMillis());
     }
 
-    /// Who the client is, such as `User:alice`; a placeholder if only the nodes know.
+    /// Who the client is, such as `User:alice`, or [#UNKNOWN_USER].
     default String user() throws InterruptedException {
-        return "User:USER";
+        return UNKNOWN_USER;
     }
 
     /// The SASL mechanism with which the client logs in, if it does.

@@ -121,6 +121,18 @@ class QueueSafetyScenario {
     }
 
     @Test
+    void aWorkerDoesNotChooseTheRetentionOfDeadLetters() {
+        run("queue create calls");
+        run("topic delete dlq.calls --yes");
+        run("acl allow beta read topic calls --group calls");
+        run("acl allow beta describe-configs group calls");
+        run("acl allow beta describe-configs topic calls");
+        beta.expect(403, "PATCH", "queues/calls", "{\"keep_dead_ms\": 1}");
+        var preview = beta.expect(200, "DELETE", "queues/calls?dry_run=true", "");
+        assertTrue(preview.at("/warnings/0").asText().contains("delete topic calls"), preview.toString());
+    }
+
+    @Test
     void aDeadLetterTopicStaysForAnotherQueue() {
         run("queue create mails");
         run("config set errors.deadletterqueue.topic.name=dlq.mails --group mails-v2");

@@ -77,6 +77,10 @@ final class AclSection implements Section {
         others.removeAll(wanted);
         if (others.removeIf(acl -> acl.principal().equals(self)))
             changes.warn("the ACLs of %s stay: it runs this command".formatted(self));
+        if (self.equals(RequestSender.UNKNOWN_USER)
+                && others.stream().anyMatch(acl -> acl.resources().type() == ResourceType.CLUSTER))
+            changes.warn(
+                    "an ACL for the cluster is deleted, and it is unknown whether it is yours: you have not logged in with a password");
         if (!others.isEmpty()) changes.add(Plan.of(new Acls.Delete(others, false)));
     }
 

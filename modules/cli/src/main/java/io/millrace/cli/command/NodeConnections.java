@@ -70,6 +70,11 @@ final class NodeConnections implements RequestSender, AutoCloseable {
     }
 
     @Override
+    public Duration failoverTimeout() {
+        return timeout();
+    }
+
+    @Override
     public String saslMechanism() {
         return config.getString(SaslConfigs.SASL_MECHANISM);
     }

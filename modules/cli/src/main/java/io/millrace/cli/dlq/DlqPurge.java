@@ -49,7 +49,9 @@ final class DlqPurge extends DlqCommand {
     @Override
     public int execute() throws Exception {
         var purge = scan(topic).purge(isRedrivenOnly, beforeMs);
-        purge.plan().check(kafka());
+        if (isDryRun)
+            purge.plan().preview(kafka()).warnings().forEach(warning -> noteWithCommand("warning: " + warning));
+        else purge.plan().check(kafka());
         long count = purge.count();
         if (count > 0 && !isDryRun) {
             var question = "Delete %s of %s? They are lost permanently."

@@ -6,6 +6,8 @@ import io.millrace.client.NodeRequests;
 import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
 import io.millrace.client.plan.Step;
+import io.millrace.config.ConfigKey;
+import io.millrace.config.SettingRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -45,8 +47,14 @@ public record ChangeSettings(ConfigResource.Type kind, String name, Map<String, 
     @Override
     public String description() {
         var text = new StringJoiner(", ", "change " + subject(kind, name) + ": ", "");
-        changes.forEach((setting, value) -> text.add(value == null ? "reset " + setting : setting + "=" + value));
+        changes.forEach((setting, value) -> text.add(
+                value == null ? "reset " + setting : setting + "=" + (isSecret(setting) ? "(hidden)" : value)));
         return text.toString();
+    }
+
+    private boolean isSecret(String setting) {
+        return kind == ConfigResource.Type.BROKER
+                && SettingRegistry.describedKey(setting).type() == ConfigKey.Type.PASSWORD;
     }
 
     @Override

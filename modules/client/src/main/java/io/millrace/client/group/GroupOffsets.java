@@ -35,7 +35,8 @@ public record GroupOffsets(
         SortedMap<TopicPartition, OffsetAndMetadata> committed,
         Map<TopicPartition, Long> unfinished) {
 
-    /// Asks the coordinator. A group that does not exist has no offsets.
+    /// Asks the coordinator, and waits for transactions that commit offsets. A group that does not exist has no
+    /// offsets.
     public static GroupOffsets read(RequestSender kafka, String group) throws IOException, InterruptedException {
         boolean isShared;
         try {
@@ -46,11 +47,16 @@ public record GroupOffsets(
             if (!e.is(Errors.TOPIC_AUTHORIZATION_FAILED)) throw e;
             isShared = true; // its members read a topic that is hidden from the user
         }
-        return read(kafka, group, isShared);
+        return read(kafka, group, isShared, true);
     }
 
-    /// The same for a group whose kind is known.
+    /// The same for a group whose kind is known, without waiting.
     public static GroupOffsets read(RequestSender kafka, String group, boolean isShared)
+            throws IOException, InterruptedException {
+        return read(kafka, group, isShared, false);
+    }
+
+    private static GroupOffsets read(RequestSender kafka, String group, boolean isShared, boolean isStable)
             throws IOException, InterruptedException {
         var coordinator = new CoordinatorRequests(group);
         var offsets = new GroupOffsets(group, isShared, new TreeMap<>(PartitionOffsets.ORDER), new HashMap<>());
@@ -60,7 +66,7 @@ public record GroupOffsets(
                 topic.getValue()
                         .forEach((index, each) -> offsets.add(topic.getKey(), index, each.offset(), each.lag()));
         } else {
-            for (var topic : coordinator.committed(kafka, Map.of(), false).entrySet())
+            for (var topic : coordinator.committed(kafka, Map.of(), isStable).entrySet())
                 topic.getValue().forEach((index, each) -> offsets.add(topic.getKey(), index, each, Optional.empty()));
         }
         return offsets;

@@ -1,5 +1,6 @@
 package io.millrace.client.plan;
 
+import io.millrace.client.ClientException;
 import io.millrace.client.FieldNames;
 import io.millrace.client.RequestSender;
 import java.io.IOException;
@@ -54,6 +55,17 @@ public record Plan(List<Step> steps, List<String> warnings) {
         var needed = steps.stream().flatMap(step -> step.permissions().stream()).toList();
         if (isDryRun || steps.size() > 1 || needed.size() > 1) PermissionCheck.require(kafka, needed);
         for (var step : steps) step.validate(kafka);
+    }
+
+    /// Checks the plan for a user that may only look: a missing permission becomes a warning.
+    public Plan preview(RequestSender kafka) throws IOException, InterruptedException {
+        try {
+            check(kafka);
+            return this;
+        } catch (ClientException e) {
+            if (!e.isMissingRight()) throw e;
+            return then(new Plan(List.of(), List.of(e.failure().detail())));
+        }
     }
 
     /// This plan, followed by another plan.

@@ -11,10 +11,12 @@ import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.TopicSpec;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.TopicSettings;
+import io.millrace.model.access.Operation;
 import io.millrace.wire.DeadLetterTopicField;
 import io.millrace.wire.TopicUseField.TopicUse;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -90,7 +92,7 @@ record DeadLetterTopic(
             return warning("the cluster creates %s with the first dead letter, and the default retention; %s"
                     .formatted(name, advice));
         long keepMs = Objects.requireNonNullElse(wantedMs, RETENTION_MS);
-        if (isByCluster) return Plan.of(new CreateByCluster(name, queue, wanted.topicName(), keepMs));
+        if (isByCluster) return Plan.of(new CreateByCluster(name, queue, wanted.topicName(), keepMs, wantedMs != null));
         var config = new TreeMap<String, String>();
         config.put(TopicSettings.RETENTION.name(), Long.toString(keepMs));
         config.put(TopicSettings.CLEANUP_POLICY.name(), "delete");
@@ -116,7 +118,8 @@ record DeadLetterTopic(
         return new Plan(List.of(), List.of(text));
     }
 
-    private record CreateByCluster(String name, String queue, String consumed, long retentionMs) implements Step {
+    private record CreateByCluster(String name, String queue, String consumed, long retentionMs, boolean isChosen)
+            implements Step {
 
         @Override
         public String description() {
@@ -125,7 +128,9 @@ record DeadLetterTopic(
 
         @Override
         public List<Permission> permissions() {
-            return new BeginReading(queue, consumed).permissions();
+            var needed = new ArrayList<>(new BeginReading(queue, consumed).permissions());
+            if (isChosen) needed.add(Permission.onGroup(Operation.ALTER_CONFIGS, queue));
+            return needed;
         }
 
         @Override

@@ -31,7 +31,6 @@ public final class OffsetLookup {
     /// The time that stands for the next message that is written.
     public static final long LATEST = -1;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofMillis(50);
 
     private OffsetLookup() {}
@@ -69,7 +68,7 @@ public final class OffsetLookup {
             throws IOException, InterruptedException {
         var offsets = new TreeMap<Integer, Long>();
         var missing = new TreeSet<>(partitions);
-        var timeout = mayLeaveOut ? NodeRequests.TIMEOUT : TIMEOUT;
+        var timeout = mayLeaveOut ? NodeRequests.TIMEOUT : kafka.failoverTimeout();
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!missing.isEmpty()) {
             var byLeader = PartitionLeaders.group(kafka, topic, missing);

@@ -35,7 +35,10 @@ public record DeadLetterTopicHandler(
         var consumed = context.image().shareableTopic(name.get());
         if (consumed.isEmpty()) return Promise.completed(response(context, Errors.UNKNOWN_TOPIC_OR_PARTITION));
         var retention = new ConfigEntry(TopicSettings.RETENTION.name(), retentionMs.toString());
-        return topics.find(context.shard(), request.groupId(), consumed.get(), List.of(retention))
+        // a mere reader gets the topic that its first rejection would create
+        boolean mayChoose = context.access().allowsForGroup(Operation.ALTER_CONFIGS, request.groupId());
+        return topics.find(
+                        context.shard(), request.groupId(), consumed.get(), mayChoose ? List.of(retention) : List.of())
                 .map(target -> target instanceof DeadLetterTopics.Target.Refused(var code, var reason)
                         ? response(context, code).setErrorMessage(reason)
                         : response(context, Errors.NONE));

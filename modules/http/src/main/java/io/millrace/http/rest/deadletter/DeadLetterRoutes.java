@@ -113,8 +113,7 @@ public final class DeadLetterRoutes {
         var wanted = RequestJson.parse(request.body().array(), PURGE_EXAMPLE, Purge::read);
         var scan = scan(request);
         var purge = scan.purge(wanted.isRedrivenOnly(), wanted.beforeMs());
-        purge.plan().check(request.kafka());
-        if (!wanted.isPreview()) purge.plan().runChecked(request.kafka());
+        if (!wanted.isPreview()) purge.plan().run(request.kafka());
         return RestResponse.json(
                 200,
                 out -> out.startObject()

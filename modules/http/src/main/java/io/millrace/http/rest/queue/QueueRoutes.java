@@ -68,11 +68,11 @@ public final class QueueRoutes {
         var name = request.parameter("queue");
         boolean isPreview = request.flag("dry_run", false);
         var deletion = QueueDeletion.prepare(request.kafka(), name);
-        deletion.plan().check(request.kafka());
-        if (!isPreview) deletion.plan().runChecked(request.kafka());
+        if (!isPreview) deletion.plan().run(request.kafka());
         var fields = FieldNames.SNAKE_CASE.object().put("name", name).put("dry_run", isPreview);
         fields.put("deleted_topics", deletion.deletedTopics()).put("kept_topics", deletion.keptTopics());
-        if (isPreview) fields.values().putAll(deletion.plan().toJson(FieldNames.SNAKE_CASE));
+        if (isPreview)
+            fields.values().putAll(deletion.plan().preview(request.kafka()).toJson(FieldNames.SNAKE_CASE));
         return RestResponse.ofTree(200, fields.values());
     }
 
