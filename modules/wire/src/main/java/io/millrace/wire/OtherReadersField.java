@@ -12,6 +12,7 @@ public final class OtherReadersField {
 
     private static final int BYTES = 2 + 2 * Integer.BYTES;
 
+    /// @param queue empty if every group counts
     public record Question(String topic, String queue) {}
 
     /// @param answered     how many coordinators the answer is from

@@ -30,6 +30,7 @@ class ApplyScenario {
     Path directory;
 
     private String manual = "";
+    private String user = "ops";
 
     @BeforeEach
     void writeFiles() throws IOException {
@@ -112,6 +113,56 @@ class ApplyScenario {
         assertEquals(UNCHANGED, apply(consumed).exits(0).lines());
     }
 
+    @Test
+    @Tag("nightly")
+    void aTenantsFileHarmsNoQueueThatIsHiddenFromIt() throws IOException {
+        user = "acme";
+        broker.createUser(user);
+        broker.run("acl allow acme tenant acme.");
+        var file = "topics: [{name: acme.events, config: {retention.consumers: acme.own}}]";
+        apply(file).exits(0);
+        broker.run("queue create hidden --topic acme.events");
+        assertEquals(UNCHANGED, apply(file).exits(0).lines());
+        assertRefused("topics: []", "a queue of another user", "--prune", "--yes");
+        broker.run("queue delete hidden --yes");
+        apply("topics: []", "--prune", "--yes").exits(0);
+    }
+
+    @Test
+    @Tag("nightly")
+    void aDenialOutlastsItsUser() throws IOException {
+        broker.createUser("intern");
+        broker.run("acl deny intern read topic pay");
+        assertEquals(
+                List.of(
+                        "would delete user intern (SCRAM-SHA-512)",
+                        "would wait until deleted users are disconnected",
+                        "would delete ACL: User:intern must not read topic pay"),
+                apply("{users: [], acls: []}", "--prune", "--dry-run").exits(0).lines());
+    }
+
+    @Test
+    @Tag("nightly")
+    void referencesAndOldVersionsSurviveOtherNumbersAndAStricterLevel() throws IOException {
+        apply("""
+        queues: [{name: jobs, config: {retention.consumers: billing}}]
+        schemas:
+        - {subject: a, type: avro, compatibility: none, schema: '"int"'}
+        - {subject: b, type: avro, version: 7, schema: '{"type": "fixed", "name": "B", "size": 8}'}
+        - {subject: a, type: avro, references: ['B=b:7'], schema: '["null", "B"]'}
+        - {subject: a, compatibility: full}
+        """).exits(0);
+        var exported = broker.run("export --only queues,schemas");
+        assertTrue(exported.contains("retention.consumers: billing,jobs"), exported);
+        assertEquals(UNCHANGED, apply(exported).exits(0).lines());
+        apply("schemas: []", "--prune", "--yes").exits(0);
+        apply(exported).exits(0);
+        assertEquals(UNCHANGED, apply(exported).exits(0).lines());
+        assertEquals(
+                exported.replace("version: 1", "version: 2").replace("b:1", "b:2"),
+                broker.run("export --only queues,schemas"));
+    }
+
     private void assertRefused(String file, String reason, String... options) throws IOException {
         var before = broker.run("export");
         var run = apply(file, options);
@@ -127,7 +178,7 @@ class ApplyScenario {
                 "-f",
                 file.toString(),
                 "--command-config",
-                broker.commandConfig("ops", directory).toString());
+                broker.commandConfig(user, directory).toString());
         return CliRun.of(Stream.concat(words, Stream.of(options)).toArray(String[]::new));
     }
 }

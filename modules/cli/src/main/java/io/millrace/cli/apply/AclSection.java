@@ -6,11 +6,13 @@ import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ErrorExplanation;
 import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
+import io.millrace.client.plan.Step;
 import io.millrace.client.security.Acls;
 import io.millrace.model.access.Acl;
 import io.millrace.model.access.ResourcePattern;
 import io.millrace.model.access.ResourceType;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -81,7 +83,21 @@ final class AclSection implements Section {
                 && others.stream().anyMatch(acl -> acl.resources().type() == ResourceType.CLUSTER))
             changes.warn(
                     "an ACL for the cluster is deleted, and it is unknown whether it is yours: you have not logged in with a password");
+        if (top.has("users") && !others.stream().allMatch(Acl::isAllowing)) changes.add(Plan.of(new AwaitLogouts()));
         if (!others.isEmpty()) changes.add(Plan.of(new Acls.Delete(others, false)));
+    }
+
+    /// Nodes close the connections of a deleted user within 5 seconds. Until then its denials must hold.
+    private record AwaitLogouts() implements Step {
+        @Override
+        public String description() {
+            return "wait until deleted users are disconnected";
+        }
+
+        @Override
+        public void run(RequestSender kafka) throws InterruptedException {
+            Thread.sleep(Duration.ofSeconds(6));
+        }
     }
 
     static List<?> export(RequestSender kafka) throws IOException, InterruptedException {

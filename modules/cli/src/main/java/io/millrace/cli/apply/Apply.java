@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -70,16 +71,16 @@ public final class Apply extends AdminCommand {
     /// Schemas are first, because earlier steps can make the registry refuse them. Limits come before permissions,
     /// and permissions before passwords.
     private Planned plan(Entry top, @Nullable RegistryConnection schemas) throws Exception {
+        var acls = new AclSection(top);
+        var users = new UserSection(top, context().environment(), new PasswordCheck(admin()));
         var sections = new ArrayList<Section>();
         if (schemas != null) sections.add(new SchemaSection(top, schemas));
-        sections.addAll(List.of(
-                new QuotaSection(top),
-                new TopicSection(top),
-                new AclSection(top),
-                new UserSection(top, context().environment(), new PasswordCheck(admin()))));
+        sections.addAll(List.of(new QuotaSection(top), new TopicSection(top), acls, users));
         var changes = new Changes(this);
         for (var section : sections) section.plan(changes);
         int additions = changes.plan().descriptions().size();
+        // a user is deleted before the ACLs that deny it something
+        Collections.swap(sections, sections.indexOf(acls), sections.indexOf(users));
         if (prune) for (var section : sections) section.prune(changes);
         return new Planned(changes, additions);
     }

@@ -94,8 +94,7 @@ final class ExistingTopics {
         var names = new TreeSet<>(topics.keySet());
         names.removeIf(AUTOMATIC.asMatchPredicate());
         // a tenant may not see links
-        if (PermissionCheck.missing(kafka, List.of(Permission.onCluster(Operation.DESCRIBE)))
-                .isEmpty())
+        if (seesCluster())
             for (var link : new LinkRequests(kafka).list())
                 for (var mirror : link.mirrors()) if (!mirror.state().isDetached()) names.remove(mirror.topic());
         return List.copyOf(names);
@@ -112,6 +111,31 @@ final class ExistingTopics {
 
     Optional<NewQueue> queue(String name) throws IOException, InterruptedException {
         return new QueueQueries(kafka).definition(name);
+    }
+
+    /// Whether the user sees all links and groups.
+    boolean seesCluster() throws IOException, InterruptedException {
+        return PermissionCheck.missing(kafka, List.of(Permission.onCluster(Operation.DESCRIBE)))
+                .isEmpty();
+    }
+
+    /// The groups in `retention.consumers` of a topic.
+    List<String> consumers(String topic) throws IOException, InterruptedException {
+        return has(topic)
+                ? TopicSettings.RETENTION_CONSUMERS.parse(
+                        Setting.valueIn(settings(topic), TopicSettings.RETENTION_CONSUMERS))
+                : List.of();
+    }
+
+    /// The groups among them that may be queues of other tenants.
+    List<String> hiddenConsumers(String topic) throws IOException, InterruptedException {
+        var needed = consumers(topic).stream()
+                .filter(group -> !group.equals(TopicSettings.ALL_CONSUMERS))
+                .map(group -> Permission.onGroup(Operation.DESCRIBE, group))
+                .toList();
+        return PermissionCheck.missing(kafka, needed).stream()
+                .map(Permission::name)
+                .toList();
     }
 
     /// An interrupted deletion leaves a share group without topics and workers.

@@ -70,7 +70,7 @@ public final class Export extends AdminCommand {
             case "quotas" -> QuotaSection.export(kafka());
             default -> {
                 try (var schemas = registry.connect(context(), admin)) {
-                    yield SchemaSection.export(schemas);
+                    yield new ExistingSchemas(schemas).export();
                 }
             }
         };

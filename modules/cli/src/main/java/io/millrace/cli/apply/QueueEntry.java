@@ -68,7 +68,8 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
                 throw entry.invalid(
                         field, "%s belongs to topic %s and all its groups".formatted(field, entry.text("topic")));
         for (var setting : QUEUE_SETTINGS)
-            if (topic.config().containsKey(setting))
+            if (topic.config().containsKey(setting)
+                    && !(setting.equals(TopicEntry.CONSUMERS) && topic.namesConsumers()))
                 throw entry.invalid("config", "a queue sets %s itself".formatted(setting));
         var retries = entry.count("retries", Short.MAX_VALUE);
         var settings = new QueueSettings(
@@ -92,6 +93,7 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
     /// @param earlier may create the topic that the queue reads
     /// @param readers the queues of the file for which the queue's own topic must wait from the beginning
     Plan plan(RequestSender kafka, ExistingTopics existing, Plan earlier, Collection<String> readers) throws Exception {
+        var own = topic.namesConsumers() ? topic.keptFor(readers) : topic;
         boolean changesTopic = hasOwnTopic() && existing.has(queue.name());
         if (existing.queue(queue.name())
                 .filter(found ->
@@ -99,25 +101,26 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
                 .isPresent())
             // the cluster protects the order of keys only when the queue has it
             return QueueChanges.plan(kafka, queue.name(), queue.settings())
-                    .then(changesTopic ? topic.plan(kafka, existing) : Plan.of());
+                    .then(changesTopic ? own.plan(kafka, existing) : Plan.of());
         var creation = QueueCreation.plan(kafka, queue, earlier);
         var steps =
                 creation.steps().stream().map(step -> withConfig(step, readers)).toList();
-        var settings = new TopicEntry(topic.entry(), topic.name(), null, null, topic.config());
+        var settings = new TopicEntry(topic.entry(), topic.name(), null, null, own.config());
         return new Plan(steps, creation.warnings()).then(changesTopic ? settings.plan(kafka, existing) : Plan.of());
     }
 
     private Step withConfig(Step step, Collection<String> readers) {
-        var consumers = TopicSettings.RETENTION_CONSUMERS.name();
-        var config = new TreeMap<String, @Nullable String>(Map.of(consumers, String.join(",", readers)));
-        if (step instanceof ChangeSettings takeover && takeover.changes().containsKey(consumers)) {
+
+        var config =
+                new TreeMap<String, @Nullable String>(topic.keptFor(readers).config());
+        if (step instanceof ChangeSettings takeover && takeover.changes().containsKey(TopicEntry.CONSUMERS)) {
             takeover.changes().forEach(config::putIfAbsent);
             return ChangeSettings.ofTopic(queue.name(), config);
         }
         if (!(step instanceof CreateTopics(var created))
                 || !created.getFirst().name().equals(queue.name())) return step;
         created.getFirst().config().forEach(config::putIfAbsent);
-        config.putAll(topic.config());
+
         return new CreateTopics(new TopicSpec(queue.name(), queue.partitions(), queue.replicas(), config));
     }
 
@@ -163,9 +166,17 @@ record QueueEntry(NewQueue queue, TopicEntry topic) {
                     "keep-dead",
                     time(settings.deadRetentionMs()),
                     "config",
-                    queue.topic() == null ? TopicEntry.export(furtherConfig(existing, name)) : null));
+                    queue.topic() == null ? exportedConfig(existing, name) : null));
         }
         return entries;
+    }
+
+    private static Map<String, Object> exportedConfig(ExistingTopics existing, String topic)
+            throws IOException, InterruptedException {
+        var config = furtherConfig(existing, topic);
+        var consumers = existing.consumers(topic);
+        if (consumers.size() > 1) config.put(TopicEntry.CONSUMERS, String.join(",", consumers));
+        return TopicEntry.export(config);
     }
 
     private static long millis(String time) {

@@ -1,5 +1,7 @@
 package io.millrace.cli.apply;
 
+import static io.millrace.cli.apply.ExistingSchemas.path;
+
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.schema.NewSchema;
@@ -12,7 +14,6 @@ import io.millrace.json.Json;
 import io.millrace.model.access.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,108 +27,157 @@ import org.jspecify.annotations.Nullable;
 final class SchemaSection implements Section {
 
     private static final List<String> LEVELS = List.of(
-            "none", "backward", "forward", "full", "backward_transitive", "forward_transitive", "full_transitive");
+            ExistingSchemas.DEFAULT_LEVEL,
+            "none",
+            "backward",
+            "forward",
+            "full",
+            "backward_transitive",
+            "forward_transitive",
+            "full_transitive");
     private static final Map<String, String> TYPES_BY_EXTENSION =
             Map.of("avsc", "avro", "proto", "protobuf", "json", "json");
 
-    /// @param body       of the request that registers it
-    /// @param referenced the subjects that it refers to
-    private record Version(
-            Entry entry, String subject, @Nullable String level, Object body, List<String> referenced) {}
+    /// @param address by which later entries refer to it, whichever number it gets; null without the field `version`
+    /// @param schema  null if the entry only sets the level
+    private record Wanted(
+            Entry entry,
+            String subject,
+            @Nullable String address,
+            @Nullable String level,
+            @Nullable Schema schema) {}
+
+    private record Schema(String type, String text, List<ExistingSchemas.Version> references) {}
 
     private final RegistryConnection registry;
-    private final List<Version> versions = new ArrayList<>();
+    private final ExistingSchemas existing;
+    private final List<Wanted> entries = new ArrayList<>();
 
-    /// The subjects that earlier steps change.
+    /// The numbers that the registry has for the addresses of entries. Registering adds to them.
+    private final Map<String, Long> numbers = new HashMap<>();
+
+    /// The addresses of entries that earlier steps register.
+    private final Set<String> pending = new HashSet<>();
+
+    /// The subjects that earlier steps add versions to.
     private final Set<String> changed = new HashSet<>();
 
     SchemaSection(Entry top, RegistryConnection registry) throws CommandException {
         this.registry = registry;
-        for (var entry : top.entries("schemas")) versions.add(read(entry));
+        this.existing = new ExistingSchemas(registry);
+        for (var entry : top.entries("schemas")) {
+            entry.allow(List.of("subject", "version", "file", "schema", "type", "references", "compatibility"));
+            var subject = entry.required("subject");
+            var level = entry.oneOf("compatibility", LEVELS);
+            var number = entry.count("version", Integer.MAX_VALUE);
+            boolean isOnlyLevel = level != null && !entry.has("file") && !entry.has("schema");
+            entries.add(new Wanted(
+                    entry,
+                    subject,
+                    number == null ? null : subject + ":" + number,
+                    level,
+                    isOnlyLevel ? null : read(entry)));
+        }
     }
 
-    private static Version read(Entry entry) throws CommandException {
-        entry.allow(List.of("subject", "file", "schema", "type", "references", "compatibility"));
+    private static Schema read(Entry entry) throws CommandException {
         if (entry.has("file") == entry.has("schema")) throw entry.invalid("a schema has either file or schema");
         var type = entry.oneOf("type", List.of("avro", "protobuf", "json"));
         if (type == null && entry.has("file"))
             type = TYPES_BY_EXTENSION.get(
                     entry.required("file").toLowerCase(Locale.ROOT).replaceFirst(".*\\.", ""));
         if (type == null) throw entry.invalid("the type is missing: avro, protobuf or json");
-        var references = new ArrayList<Map<String, @Nullable Object>>();
+        var references = new ArrayList<ExistingSchemas.Version>();
         for (var reference : entry.texts("references")) {
             try {
-                references.add(NewSchema.parse(reference));
+                references.add(new ExistingSchemas.Version(NewSchema.parse(reference)));
             } catch (CommandException _) {
                 throw entry.invalid("references", "'%s' is not NAME=SUBJECT:VERSION".formatted(reference));
             }
         }
-        var body = Json.object(
-                "schemaType",
+        return new Schema(
                 type.toUpperCase(Locale.ROOT),
-                "schema",
                 entry.has("file") ? entry.fileText("file") : entry.required("schema"),
-                "references",
                 references);
-        return new Version(
-                entry,
-                entry.required("subject"),
-                entry.oneOf("compatibility", LEVELS),
-                body,
-                references.stream()
-                        .map(reference -> String.valueOf(reference.get("subject")))
-                        .toList());
     }
 
     /// A level holds from its entry on. A subject ends with the level of its last entry that has a level.
     @Override
     public void plan(Changes changes) throws Exception {
-        var last = new HashMap<String, Version>();
-        for (var version : versions) last.put(version.subject(), version);
+        var last = new HashMap<String, Wanted>();
+        for (var wanted : entries) last.put(wanted.subject(), wanted);
         var wantedLevels = new HashMap<String, String>();
         var plannedLevels = new HashMap<String, String>();
-        for (var version : versions)
-            changes.add(version.entry(), () -> {
-                var subject = version.subject();
-                if (version.level() != null) wantedLevels.put(subject, version.level());
-                boolean isNew = !isRegistered(version);
+        for (var wanted : entries)
+            changes.add(wanted.entry(), () -> {
+                var subject = wanted.subject();
+                if (wanted.level() != null) wantedLevels.put(subject, wanted.level());
+                var missing = wanted.schema() == null || lookUp(wanted, wanted.schema()) ? null : wanted.schema();
                 var level = wantedLevels.get(subject);
                 var plan = Plan.of();
                 if (level != null
-                        && (isNew || version.equals(last.get(subject)))
-                        && !level.equals(plannedLevels.getOrDefault(subject, levelOf(registry, subject)))) {
+                        && (missing != null || wanted.equals(last.get(subject)))
+                        && !level.equals(plannedLevels.getOrDefault(subject, existing.levelOf(subject)))) {
                     plannedLevels.put(subject, level);
-                    plan = Plan.of(new Request(
-                            "set the compatibility of subject %s to %s".formatted(subject, level),
-                            needs(Operation.ALTER, subject),
-                            registry,
-                            "PUT",
-                            path("/config/%s", subject),
-                            Map.of("compatibility", level.toUpperCase(Locale.ROOT))));
+                    plan = Plan.of(setLevel(subject, level));
                 }
-                return isNew ? plan.then(registration(version, plannedLevels.containsKey(subject))) : plan;
+                return missing == null
+                        ? plan
+                        : plan.then(registration(wanted, missing, plannedLevels.containsKey(subject)));
             });
     }
 
-    private boolean isRegistered(Version version) throws CommandException {
+    private Step setLevel(String subject, String level) {
+        return new Change(
+                "set the compatibility of subject %s to %s".formatted(subject, level),
+                needs(Operation.ALTER, subject),
+                () -> {
+                    if (level.equals(ExistingSchemas.DEFAULT_LEVEL))
+                        registry.send("DELETE", path("/config/%s", subject), null);
+                    else
+                        registry.send(
+                                "PUT",
+                                path("/config/%s", subject),
+                                Map.of("compatibility", level.toUpperCase(Locale.ROOT)));
+                });
+    }
+
+    /// Returns whether the schema is registered, and notes its number.
+    private boolean lookUp(Wanted wanted, Schema schema) throws CommandException {
+        if (schema.references().stream().anyMatch(reference -> pending.contains(reference.address()))) return false;
         try {
-            return find(registry, "POST", path("/subjects/%s", version.subject()), version.body()) != null;
+            var number = existing.numberOf(wanted.subject(), body(schema));
+            if (number != null && wanted.address() != null) numbers.put(wanted.address(), number);
+            return number != null;
         } catch (CommandException e) {
-            if (e.exitCode() == ExitCode.FAILED && needsEarlierSteps(version)) return false;
+            if (e.exitCode() == ExitCode.FAILED && needsEarlierSteps(schema)) return false;
             throw e;
         }
     }
 
-    private boolean needsEarlierSteps(Version version) {
-        return !Collections.disjoint(changed, version.referenced());
+    private Object body(Schema schema) {
+        var references = schema.references().stream()
+                .map(each -> Json.object(
+                        "name",
+                        each.json().get("name"),
+                        "subject",
+                        each.subject(),
+                        "version",
+                        numbers.getOrDefault(each.address(), each.number())))
+                .toList();
+        return Json.object("schemaType", schema.type(), "schema", schema.text(), "references", references);
     }
 
-    private Plan registration(Version version, boolean hasNewLevel) throws CommandException {
-        var subject = version.subject();
-        boolean isChecked = !needsEarlierSteps(version);
+    private boolean needsEarlierSteps(Schema schema) {
+        return schema.references().stream().anyMatch(reference -> changed.contains(reference.subject()));
+    }
+
+    private Plan registration(Wanted wanted, Schema schema, boolean hasNewLevel) throws CommandException {
+        var subject = wanted.subject();
+        boolean isChecked = !needsEarlierSteps(schema);
         if (isChecked) {
             var result = (Map<?, ?>) registry.send(
-                    "POST", path("/compatibility/subjects/%s/versions?verbose=true", subject), version.body());
+                    "POST", path("/compatibility/subjects/%s/versions?verbose=true", subject), body(schema));
             boolean isCompatible = Boolean.TRUE.equals(result.get("is_compatible"));
             isChecked = !changed.contains(subject) && (isCompatible || !hasNewLevel);
             if (isChecked && !isCompatible)
@@ -137,13 +187,12 @@ final class SchemaSection implements Section {
                         null);
         }
         changed.add(subject);
-        var step = new Request(
-                "register a version of subject " + subject,
-                needs(Operation.WRITE, subject),
-                registry,
-                "POST",
-                path("/subjects/%s/versions", subject),
-                version.body());
+        if (wanted.address() != null) pending.add(wanted.address());
+        var step = new Change("register a version of subject " + subject, needs(Operation.WRITE, subject), () -> {
+            registry.send("POST", path("/subjects/%s/versions", subject), body(schema));
+            if (wanted.address() != null)
+                numbers.put(wanted.address(), Objects.requireNonNull(existing.numberOf(subject, body(schema))));
+        });
         return new Plan(
                 List.of(step),
                 isChecked
@@ -152,110 +201,31 @@ final class SchemaSection implements Section {
                                 .formatted(subject)));
     }
 
-    /// Records of a deleted subject can still be read. A subject is deleted before the subjects that it refers to.
+    /// Records of a deleted version can still be read. A version is deleted before the versions that it refers to.
     @Override
     public void prune(Changes changes) throws Exception {
         var kept = new HashSet<String>();
-        for (var version : versions) {
-            kept.add(version.subject());
-            kept.addAll(version.referenced());
+        for (var wanted : entries) {
+            kept.add(wanted.subject());
+            if (wanted.schema() != null)
+                for (var reference : wanted.schema().references()) kept.add(reference.subject());
         }
-        var registered = registered(registry).reversed();
-        for (var version : registered)
-            if (kept.contains(subjectOf(version)))
-                for (var reference : referencesOf(version)) kept.add(subjectOf(reference));
-        for (var subject : registered.reversed().stream()
-                .map(SchemaSection::subjectOf)
-                .distinct()
-                .toList()
-                .reversed())
+        var all = existing.all().reversed();
+        for (int before = -1; before < kept.size(); ) {
+            before = kept.size();
+            for (var version : all)
+                if (kept.contains(version.subject()))
+                    for (var reference : version.references()) kept.add(reference.subject());
+        }
+        for (var version : all) {
+            var subject = version.subject();
             if (!kept.contains(subject))
-                changes.add(Plan.of(new Request(
-                        "delete subject " + subject,
+                changes.add(Plan.of(new Change(
+                        "delete version %d of subject %s".formatted(version.number(), subject),
                         needs(Operation.ALTER, subject),
-                        registry,
-                        "DELETE",
-                        path("/subjects/%s", subject),
-                        null)));
-    }
-
-    static List<?> export(RegistryConnection registry) throws CommandException {
-        var entries = new ArrayList<Object>();
-        var seen = new HashSet<String>();
-        for (var version : registered(registry)) {
-            var subject = subjectOf(version);
-            var references = referencesOf(version).stream()
-                    .map(each -> "%s=%s:%s".formatted(each.get("name"), each.get("subject"), each.get("version")))
-                    .toList();
-            var level = seen.add(subject) ? levelOf(registry, subject) : "";
-            entries.add(ClusterFile.entry(
-                    "subject",
-                    subject,
-                    "compatibility",
-                    level.isEmpty() ? null : level,
-                    "type",
-                    Objects.toString(version.get("schemaType"), "avro").toLowerCase(Locale.ROOT),
-                    "references",
-                    references,
-                    "schema",
-                    version.get("schema")));
+                        () -> registry.send(
+                                "DELETE", path("/subjects/%s/versions/", subject) + version.number(), null))));
         }
-        return entries;
-    }
-
-    /// All versions. Each version is after the earlier versions of its subject, and after what it refers to.
-    private static List<Map<?, ?>> registered(RegistryConnection registry) throws CommandException {
-        var ordered = new ArrayList<Map<?, ?>>();
-        var visited = new HashSet<String>();
-        for (var subject : (List<?>) registry.get("/subjects"))
-            visit(registry, subject.toString(), Long.MAX_VALUE, visited, ordered);
-        return ordered;
-    }
-
-    private static void visit(
-            RegistryConnection registry, String subject, long lastVersion, Set<String> visited, List<Map<?, ?>> ordered)
-            throws CommandException {
-        var path = path("/subjects/%s/versions", subject);
-        for (var number : (List<?>) registry.get(path)) {
-            if ((Long) number > lastVersion || !visited.add(path + "/" + number)) continue;
-            var version = (Map<?, ?>) registry.get(path + "/" + number);
-            for (var reference : referencesOf(version))
-                if (reference.get("version") instanceof Long referenced)
-                    visit(registry, subjectOf(reference), referenced, visited, ordered);
-            ordered.add(version);
-        }
-    }
-
-    private static String subjectOf(Map<?, ?> version) {
-        return String.valueOf(version.get("subject"));
-    }
-
-    private static List<Map<?, ?>> referencesOf(Map<?, ?> version) {
-        return version.get("references") instanceof List<?> list
-                ? list.stream().<Map<?, ?>>map(each -> (Map<?, ?>) each).toList()
-                : List.of();
-    }
-
-    /// Empty if the subject has no level of its own.
-    private static String levelOf(RegistryConnection registry, String subject) throws CommandException {
-        return find(registry, "GET", path("/config/%s", subject), null) instanceof Map<?, ?> config
-                        && config.get("compatibilityLevel") instanceof String level
-                ? level.toLowerCase(Locale.ROOT)
-                : "";
-    }
-
-    private static @Nullable Object find(RegistryConnection registry, String method, String path, @Nullable Object body)
-            throws CommandException {
-        try {
-            return registry.send(method, path, body);
-        } catch (CommandException e) {
-            if (e.exitCode() == ExitCode.NOT_FOUND) return null;
-            throw e;
-        }
-    }
-
-    private static String path(String pattern, String subject) {
-        return pattern.formatted(RegistryConnection.encode(subject));
     }
 
     /// The ACLs of a topic hold for its subjects, in every context.
@@ -263,19 +233,17 @@ final class SchemaSection implements Section {
         return List.of(Permission.onTopic(operation, subject.replaceAll("^:[^:]*:|(?<=.)-(key|value)$", "")));
     }
 
-    private record Request(
-            String description,
-            List<Permission> permissions,
-            RegistryConnection registry,
-            String method,
-            String path,
-            @Nullable Object body)
-            implements Step {
+    @FunctionalInterface
+    private interface Requests {
+        void send() throws CommandException;
+    }
+
+    private record Change(String description, List<Permission> permissions, Requests requests) implements Step {
 
         @Override
         public void run(RequestSender kafka) throws IOException {
             try {
-                registry.send(method, path, body);
+                requests.send();
             } catch (CommandException e) {
                 throw new IOException("cannot %s: %s".formatted(description, e.getMessage()), e);
             }

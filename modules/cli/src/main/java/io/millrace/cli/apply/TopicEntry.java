@@ -35,7 +35,7 @@ record TopicEntry(
 
     static final List<String> FIELDS = List.of("name", "partitions", "replicas", "config");
 
-    private static final String CONSUMERS = TopicSettings.RETENTION_CONSUMERS.name();
+    static final String CONSUMERS = TopicSettings.RETENTION_CONSUMERS.name();
     private static final int MAX_PARTITIONS = 1_000_000;
 
     static TopicEntry of(Entry entry) throws CommandException {

@@ -2,8 +2,10 @@ package io.millrace.cli.apply;
 
 import io.millrace.cli.command.CommandException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.client.RequestSender;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.queue.QueueDeletion;
+import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.topic.CreateTopics;
 import io.millrace.client.topic.DeleteTopics;
 import java.io.IOException;
@@ -113,7 +115,8 @@ final class TopicSection implements Section {
         readers.values()
                 .removeIf(read ->
                         read.stream().noneMatch(each -> sourceOf(each, existing).equals(topic)));
-        return List.copyOf(readers.keySet());
+        return Stream.concat(readers.keySet().stream(), existing.hiddenConsumers(topic).stream())
+                .toList();
     }
 
     private String sourceOf(String topic, ExistingTopics existing) {
@@ -147,6 +150,7 @@ final class TopicSection implements Section {
         var others = deleted.stream()
                 .filter(name -> !ofQueues.contains(existing.sourceOf(name)))
                 .toList();
+        if (!existing.seesCluster()) for (var topic : others) requireNoHiddenQueue(changes.kafka(), topic, existing);
         if (!others.isEmpty()) changes.add(Plan.of(new DeleteTopics(others)));
         pruneSettings(changes, existing);
     }
@@ -161,6 +165,20 @@ final class TopicSection implements Section {
             changes.add(topic.prune(
                     (isOfQueue ? QueueEntry.furtherConfig(existing, name) : existing.config(name)).keySet()));
         }
+    }
+
+    private void requireNoHiddenQueue(RequestSender kafka, String topic, ExistingTopics existing) throws Exception {
+        var known = existing.shareGroups().entrySet().stream()
+                .filter(group -> group.getValue().stream()
+                        .anyMatch(read ->
+                                read.equals(topic) || existing.sourceOf(read).equals(topic)))
+                .map(Map.Entry::getKey)
+                .findFirst();
+        if (new QueueQueries(kafka).mayHaveOtherQueues(topic, known.orElse("")))
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "--prune would delete %s, which a queue of another user may need".formatted(topic),
+                    "delete your own queues on it first, or ask an administrator");
     }
 
     /// Nothing that stays may lose its records.

@@ -54,7 +54,7 @@ public record QueueDeletion(Plan plan, List<String> deletedTopics, List<String> 
         var use = deadLetters.use();
         boolean isChosen = parts.config().ownNames().contains(DeadLetterSettings.TOPIC.name());
         if (isChosen || use == null || use.hasOtherDeadLetters() || use.isIgnored()) return false;
-        return parts.otherReaders(kafka, deadLetters.require())
+        return QueueParts.otherReaders(kafka, deadLetters.require(), parts.name())
                 .filter(others -> !others.hasQueues())
                 .isPresent();
     }

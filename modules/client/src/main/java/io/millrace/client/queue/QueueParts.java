@@ -88,9 +88,9 @@ record QueueParts(
     }
 
     /// Whether other groups read a topic; empty if the cluster does not tell.
-    Optional<OtherReadersField.Answer> otherReaders(RequestSender kafka, String topic)
+    static Optional<OtherReadersField.Answer> otherReaders(RequestSender kafka, String topic, String queue)
             throws IOException, InterruptedException {
-        var call = Call.of(OtherReadersField.request(new OtherReadersField.Question(topic, name)));
+        var call = Call.of(OtherReadersField.request(new OtherReadersField.Question(topic, queue)));
         return Retries.within(kafka.timeout(), () -> {
             var all = new OtherReadersField.Answer(false, false, 0, 0);
             for (int node : NodeRequests.unfencedNodes(kafka)) {

@@ -8,6 +8,7 @@ import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.client.topic.DelayedRecordQueries;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
+import io.millrace.wire.OtherReadersField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,6 +107,13 @@ public final class QueueQueries {
                 partitions.size(),
                 partitions.getFirst().replicaNodes().size(),
                 settings));
+    }
+
+    /// Whether a queue other than `known` may read a topic or its views, also a queue that is hidden from the user.
+    public boolean mayHaveOtherQueues(String topic, String known) throws IOException, InterruptedException {
+        return QueueParts.otherReaders(kafka, topic, known)
+                .map(OtherReadersField.Answer::hasQueues)
+                .orElse(true);
     }
 
     /// The topics and views that a queue reads.

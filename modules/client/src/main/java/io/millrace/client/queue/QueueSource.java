@@ -39,7 +39,7 @@ record QueueSource(
                 && FirstUse.hasCreated(topic.id())
                 && config.ownNames().stream()
                         .noneMatch(own -> own.startsWith("retention.") || own.startsWith("cleanup."))
-                && parts.otherReaders(kafka, name)
+                && QueueParts.otherReaders(kafka, name, name)
                         .filter(others -> !others.hasConsumerGroups() && !others.hasQueues())
                         .isPresent();
         var maxBytes = config.number(TopicSettings.MAX_MESSAGE_BYTES);

@@ -30,7 +30,8 @@ public record OtherReadersHandler(
         var question = OtherReadersField.question(request).orElse(null);
         if (question == null
                 || !context.access().allowsForTopic(Operation.DESCRIBE, question.topic())
-                || !context.access().allowsForGroup(Operation.DESCRIBE, question.queue()))
+                || (!question.queue().isEmpty()
+                        && !context.access().allowsForGroup(Operation.DESCRIBE, question.queue())))
             return others.handle(context, request);
         int all = context.image()
                 .topic(TopicNameRules.CONSUMER_OFFSETS)
@@ -42,7 +43,7 @@ public record OtherReadersHandler(
     }
 
     private static List<PositionQuery> queries(ClusterImage image, String name) {
-        var topic = image.topic(name).orElse(null);
+        var topic = image.readableTopic(name).orElse(null);
         if (topic == null) return List.of();
         var partitions = IntStream.range(0, topic.partitions().size()).boxed().toList();
         return new ConsumedTopic(
