@@ -1,8 +1,10 @@
 package io.millrace.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -59,6 +61,36 @@ class HttpTransactionScenario {
                         .sorted()
                         .toList()
                         .equals(List.of("first", "second")));
+    }
+
+    @Test
+    void overlappingTransactionsDoNotMoveAnOffsetBack(BrokerProcess broker) {
+        var api = HttpApi.of(broker);
+        var in = TestTopics.create(broker, "orders", 3);
+        for (int partition = 0; partition < 3; partition++)
+            api.expect(
+                    201,
+                    "POST",
+                    "topics/" + in + "/messages",
+                    "{\"value\": 1, \"partition\": %d}".formatted(partition).repeat(2));
+        var body = """
+        {"offsets": {"topic": "%s", "partitions": [{"partition": %d, "offset": 1}, {"partition": 2, "offset": %d}]},
+         "messages": [{"topic": "%1$s", "value": "result"}]}""";
+        for (int round = 0; round < 10; round++) {
+            var group = "consumer-groups/" + in + round;
+            var lower = CompletableFuture.supplyAsync(
+                    () -> api.send("POST", group + "/transactions", body.formatted(in, 0, 1)));
+            Await.until(
+                    "the higher offset",
+                    () -> api.send("POST", group + "/transactions", body.formatted(in, 1, 2))
+                                    .status()
+                            < 300);
+            assertTrue(
+                    List.of(201, 409).contains(lower.join().status()),
+                    lower.join().toString());
+            assertEquals(
+                    "2", api.get(group + "/offsets").findValuesAsText("offset").getLast());
+        }
     }
 
     private static String body(String in, int offset, String out, String value) {

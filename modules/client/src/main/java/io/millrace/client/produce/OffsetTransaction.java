@@ -9,18 +9,23 @@ import io.millrace.client.produce.TransactionalProducer.Target;
 import io.millrace.client.read.StoredMessage;
 import io.millrace.client.topic.TopicMetadata;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// Writes messages and commits the offsets of a group in one transaction.
 ///
 /// **A repetition writes nothing twice.** It has the same transactional id, so it first ends the earlier attempt.
 /// The committed offsets then tell whether that attempt has succeeded.
+///
+/// **Transactions that share a partition run one after the other.** Each claims the transactional ids of all its
+/// partitions, and confirms the claims when its offsets are pending. Another transaction has then either fenced it, or
+/// waits for those offsets.
 ///
 /// @param topic    that the group has read
 /// @param offsets  by partition, not empty
@@ -32,8 +37,10 @@ public record OffsetTransaction(
     public boolean run(RequestSender kafka) throws IOException, InterruptedException {
         var batches = batches(kafka);
         var coordinator = new CoordinatorRequests(group);
-        var producer = TransactionalProducer.start(
-                kafka, "%s.http.%s.%d".formatted(group, topic, Collections.min(offsets.keySet())));
+        var claims = new ArrayDeque<TransactionalProducer>();
+        for (int partition : new TreeSet<>(offsets.keySet()))
+            claims.add(TransactionalProducer.start(kafka, "%s.http.%s.%d".formatted(group, topic, partition)));
+        var producer = claims.removeFirst();
         if (!advances(
                 coordinator.committed(kafka, Map.of(topic, offsets.keySet())).getOrDefault(topic, Map.of())))
             return false;
@@ -41,6 +48,7 @@ public record OffsetTransaction(
         producer.begin(coordinator);
         try {
             producer.commitOffsets(topic, offsets);
+            for (var claim : claims) claim.nextEpoch();
             for (var batch : batches.entrySet()) write(producer, batch.getKey(), batch.getValue());
         } catch (IOException e) {
             abort(producer, e);

@@ -81,8 +81,8 @@ public final class TransactionalProducer {
     /// The partitions of the current transaction.
     private final Set<Target> added = new HashSet<>();
 
-    private long producerId;
-    private short epoch;
+    private long producerId = -1;
+    private short epoch = -1;
 
     /// The coordinator of the group whose offsets the current transaction commits; null between transactions.
     private @Nullable CoordinatorRequests group;
@@ -99,18 +99,23 @@ public final class TransactionalProducer {
     /// Ends the transactions of earlier producers with this transactional id. They cannot write any more.
     public static TransactionalProducer start(RequestSender kafka, String id) throws IOException, InterruptedException {
         var producer = new TransactionalProducer(kafka, id);
-        var response = producer.coordinator.send(
-                kafka,
-                Call.of(new InitProducerIdRequestData()
-                        .setTransactionalId(id)
-                        .setTransactionTimeoutMs(TRANSACTION_TIMEOUT_MS)
-                        .setProducerId(-1)
-                        .setProducerEpoch((short) -1)),
-                each -> Errors.forCode(each.errorCode()));
-        producer.check(Errors.forCode(response.errorCode()));
-        producer.producerId = response.producerId();
-        producer.epoch = response.producerEpoch();
+        producer.nextEpoch();
         return producer;
+    }
+
+    /// Before the first transaction.
+    ///
+    /// @throws ClientException if a later producer has taken the transactional id
+    void nextEpoch() throws IOException, InterruptedException {
+        var request = new InitProducerIdRequestData()
+                .setTransactionalId(id)
+                .setTransactionTimeoutMs(TRANSACTION_TIMEOUT_MS)
+                .setProducerId(producerId)
+                .setProducerEpoch(epoch);
+        var response = coordinator.send(kafka, Call.of(request), each -> Errors.forCode(each.errorCode()));
+        check(Errors.forCode(response.errorCode()));
+        producerId = response.producerId();
+        epoch = response.producerEpoch();
     }
 
     /// Lets the brokers add partitions, and gives each transaction its own epoch. Called before the first transaction.
