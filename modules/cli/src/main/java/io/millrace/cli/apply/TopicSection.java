@@ -196,6 +196,6 @@ final class TopicSection implements Section {
                 throw new CommandException(
                         ExitCode.FAILED,
                         "--prune would delete %s, which %s needs".formatted(topic, users.get(topic)),
-                        "list both in the file, or delete both");
+                        "list both in the file, or neither; a queue that only its workers have made needs: millrace queue delete NAME");
     }
 }

@@ -173,7 +173,8 @@ public final class QueueCreation {
         var backoff = GroupSettings.SHARE_BACKOFF.name();
         long backoffMs = Math.min(
                 BACKOFF_MS, Objects.requireNonNullElse(wanted.settings().maxBackoffMs(), BACKOFF_MS));
-        if (!parts.config().ownNames().contains(backoff)) config.put(backoff, Long.toString(backoffMs));
+        var own = parts.config().ownNames().contains(backoff) ? parts.config().text(GroupSettings.SHARE_BACKOFF) : null;
+        config.put(backoff, own == null ? Long.toString(backoffMs) : own);
         config.putAll(wanted.settings().groupConfig(parts.config()));
         return config;
     }
