@@ -37,7 +37,7 @@ public final class ClientException extends IOException {
         return failure instanceof Failure.Refused refused && refused.code() == code;
     }
 
-    /// Whether the user lacks a right on a topic, a group or the cluster.
+    /// Whether the user lacks a right of any kind.
     public boolean isMissingRight() {
         return failure instanceof Failure.Refused refused && refused.isMissingRight();
     }

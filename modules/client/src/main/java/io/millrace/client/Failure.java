@@ -43,10 +43,11 @@ public sealed interface Failure {
             return new Refused(code, subject + ": " + reason);
         }
 
-        /// Whether the user lacks a right on a topic, a group or the cluster.
+        /// Whether the user lacks a right on a topic, a group, a transactional id or the cluster.
         public boolean isMissingRight() {
             return code == Errors.TOPIC_AUTHORIZATION_FAILED
                     || code == Errors.GROUP_AUTHORIZATION_FAILED
+                    || code == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
                     || code == Errors.CLUSTER_AUTHORIZATION_FAILED;
         }
     }

@@ -38,6 +38,7 @@ import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartit
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
@@ -164,6 +165,11 @@ public final class TopicInMemory extends TestSession {
 
     private MetadataResponseData metadata() {
         var topic = new MetadataResponseTopic().setName(NAME).setErrorCode(error.code());
+        int partitions = error == Errors.NONE
+                ? image().topic(NAME).map(found -> found.partitions().size()).orElse(0)
+                : 0;
+        for (int index = 0; index < partitions; index++)
+            topic.partitions().add(new MetadataResponsePartition().setPartitionIndex(index));
         var topics = new MetadataResponseTopicCollection(List.of(topic).iterator());
         return new MetadataResponseData().setTopics(topics);
     }
