@@ -43,11 +43,13 @@ public sealed interface Failure {
             return new Refused(code, subject + ": " + reason);
         }
 
-        /// Whether the user lacks a right on a topic, a group, a transactional id or the cluster.
+        /// Whether the user lacks a right on a topic, a group, a transactional id, a token or the cluster.
         public boolean isMissingRight() {
             return code == Errors.TOPIC_AUTHORIZATION_FAILED
                     || code == Errors.GROUP_AUTHORIZATION_FAILED
                     || code == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+                    || code == Errors.DELEGATION_TOKEN_OWNER_MISMATCH
+                    || code == Errors.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED
                     || code == Errors.CLUSTER_AUTHORIZATION_FAILED;
         }
     }
