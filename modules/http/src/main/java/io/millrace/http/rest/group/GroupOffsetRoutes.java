@@ -57,9 +57,9 @@ public final class GroupOffsetRoutes {
         for (var lag : lags) {
             var row = fields(lag.partition(), lag.committed())
                     .put("end_offset", lag.stableEnd())
-                    .put("high_watermark", lag.end())
                     .put("lag", lag.records())
-                    .put("lag_seconds", ages.get(lag.partition()));
+                    .put("lag_seconds", ages.get(lag.partition()))
+                    .put("high_watermark", lag.end());
             (lag.committed() == null ? uncommitted : committed).add(row.values());
         }
         return RestResponse.ofTree(
