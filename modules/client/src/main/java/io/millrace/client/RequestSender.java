@@ -25,6 +25,11 @@ public interface RequestSender {
         return Duration.ofSeconds(10);
     }
 
+    /// After this time, the offsets and sizes that a node has not told are shown as unknown.
+    default Duration figureTimeout() {
+        return NodeRequests.TIMEOUT;
+    }
+
     /// [#timeout], for the field of a request.
     default int timeoutMs() {
         return Math.toIntExact(timeout().toMillis());

@@ -74,6 +74,12 @@ final class NodeConnections implements RequestSender, AutoCloseable {
         return timeout();
     }
 
+    /// A command also has to connect and log in.
+    @Override
+    public Duration figureTimeout() {
+        return Duration.ofSeconds(5);
+    }
+
     @Override
     public String saslMechanism() {
         return config.getString(SaslConfigs.SASL_MECHANISM);

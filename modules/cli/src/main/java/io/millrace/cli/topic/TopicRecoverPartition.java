@@ -8,6 +8,8 @@ import io.millrace.cli.command.DryRun;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Table;
 import io.millrace.cli.query.TopicQueries;
+import io.millrace.client.ClientException;
+import io.millrace.client.Retries;
 import io.millrace.client.cluster.ClusterFeatures;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.NodeStatus;
@@ -15,6 +17,7 @@ import io.millrace.client.cluster.RecoverPartitions;
 import io.millrace.client.cluster.ReplicaMove;
 import io.millrace.client.plan.Plan;
 import io.millrace.client.topic.ReplicaSizes;
+import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +33,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ElectionNotNeededException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -122,12 +126,20 @@ final class TopicRecoverPartition extends AdminCommand {
                 throw new CommandException(ExitCode.FAILED, "a node does not report its replicas", "try again");
             electLargest(id, state, replicas);
         }
-        int leader = Optional.ofNullable(describePartition().leader())
-                .map(node -> node.id())
-                .orElse(-1);
+        int leader = awaitLeader();
         if (json) printJson(leader, replicas);
         else out().println("%s is led by node %d".formatted(id, leader));
         return ExitCode.OK;
+    }
+
+    /// The node that describes the partition may not know of the election yet.
+    private int awaitLeader() throws Exception {
+        var sender = kafka();
+        return Retries.within(sender.timeout(), () -> {
+            for (var each : TopicMetadata.require(sender, name).partitions())
+                if (each.partitionIndex() == partition && each.leaderId() >= 0) return each.leaderId();
+            throw ClientException.refused(Errors.LEADER_NOT_AVAILABLE, Optional.empty(), "the recovered partition");
+        });
     }
 
     /// Uses only Kafka's requests, for clusters whose controller may not know [RecoverPartitions].

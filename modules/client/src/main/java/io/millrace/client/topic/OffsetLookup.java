@@ -68,7 +68,7 @@ public final class OffsetLookup {
             throws IOException, InterruptedException {
         var offsets = new TreeMap<Integer, Long>();
         var missing = new TreeSet<>(partitions);
-        var timeout = mayLeaveOut ? NodeRequests.TIMEOUT : kafka.failoverTimeout();
+        var timeout = mayLeaveOut ? kafka.figureTimeout() : kafka.failoverTimeout();
         long deadlineNs = System.nanoTime() + timeout.toNanos();
         while (!missing.isEmpty()) {
             var byLeader = PartitionLeaders.group(kafka, topic, missing);
@@ -144,7 +144,7 @@ public final class OffsetLookup {
                         byLeader.getOrDefault(leader, List.of()),
                         timestamp,
                         isolation,
-                        NodeRequests.TIMEOUT));
+                        kafka.figureTimeout()));
         var offsets = new TreeMap<Integer, Long>();
         for (var partitions : responses.values())
             for (var partition : partitions)

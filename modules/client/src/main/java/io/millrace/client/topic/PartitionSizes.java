@@ -48,7 +48,7 @@ public final class PartitionSizes {
                         node -> kafka.send(
                                 node,
                                 Call.of(new DescribeLogDirsRequestData().setTopics(leaders.get(node))),
-                                NodeRequests.TIMEOUT))
+                                kafka.figureTimeout()))
                 .values()
                 .forEach(found::add);
         return found;

@@ -34,7 +34,7 @@ public final class ReplicaSizes {
         var responses = NodeRequests.sendToAll(
                 nodes,
                 node -> kafka.send(
-                        node, Call.of(new DescribeLogDirsRequestData().setTopics(null)), NodeRequests.TIMEOUT));
+                        node, Call.of(new DescribeLogDirsRequestData().setTopics(null)), kafka.figureTimeout()));
         var found = new ReplicaSizes();
         for (int node : nodes) {
             var response = responses.get(node);
