@@ -75,7 +75,11 @@ public enum ClusterLevel {
 
     /// Links store the offsets at which their mirrors begin, and move the whole state of share groups. Older releases
     /// cannot read such links.
-    COMPLETE_CUTOVERS(19);
+    COMPLETE_CUTOVERS(19),
+
+    /// Idle partitions go dormant, and nodes may be only controllers or only brokers. Older releases would take a
+    /// dormant follower for lagging, and an empty replica without files for lost.
+    LARGE_CLUSTERS(20);
 
     /// Leaders that cannot open their log leave themselves out of the ISR. Older controllers refuse that.
     public static final ClusterLevel LEADER_HANDOVER = VIEWS;
@@ -98,7 +102,7 @@ public enum ClusterLevel {
     public static final String FEATURE = "millrace.version";
 
     /// The level at which this release creates clusters, and the highest that it supports.
-    public static final ClusterLevel NEWEST = COMPLETE_CUTOVERS;
+    public static final ClusterLevel NEWEST = LARGE_CLUSTERS;
 
     private final short number;
 

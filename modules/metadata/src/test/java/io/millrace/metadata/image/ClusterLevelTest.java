@@ -40,6 +40,7 @@ class ClusterLevelTest {
         assertEquals(17, ClusterLevel.VERIFIED_REPLICAS.number());
         assertEquals(18, ClusterLevel.CONSISTENT_BACKUPS.number());
         assertEquals(19, ClusterLevel.COMPLETE_CUTOVERS.number());
+        assertEquals(20, ClusterLevel.LARGE_CLUSTERS.number());
         for (var level : ClusterLevel.values()) assertEquals(level, ClusterLevel.of(level.number()));
     }
 
