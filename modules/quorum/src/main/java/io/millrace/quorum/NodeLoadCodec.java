@@ -7,6 +7,7 @@ import io.millrace.metadata.balance.Traffic;
 import io.millrace.model.PartitionId;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -65,8 +66,8 @@ final class NodeLoadCodec {
     static NodeLoad decode(ByteBuffer in) {
         long totalBytes = in.getLong();
         long freeBytes = in.getLong();
-        var partitions = new HashMap<PartitionId, PartitionLoad>();
         int count = in.getInt();
+        var partitions = LinkedHashMap.<PartitionId, PartitionLoad>newLinkedHashMap(Math.min(count, in.remaining()));
         var disks = section(in, count * PARTITION_BYTES);
         var requests = section(in, count * (PARTITION_BYTES + DISK_BYTES));
         var rest = section(in, count * (PARTITION_BYTES + DISK_BYTES + REQUESTS_BYTES));

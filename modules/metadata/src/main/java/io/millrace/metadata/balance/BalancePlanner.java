@@ -8,8 +8,7 @@ import java.util.function.Supplier;
 
 /// Plans the moves that balance a cluster, one at a time and the most urgent first.
 ///
-/// Each call takes at most a few milliseconds with 10,000 partitions, so that an event loop can do other work
-/// between them. The same input gives the same moves.
+/// A plan reads all partitions, so it is not made on an event loop. The same input gives the same moves.
 public final class BalancePlanner {
 
     /// The rules that are left. Each starts when the ones before it have no more moves.

@@ -4,7 +4,9 @@ import io.millrace.metadata.balance.Quantity.Pair;
 import io.millrace.model.balance.Move;
 import io.millrace.model.balance.MoveReason;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Makes another replica the preferred leader where a node leads more partitions, or more traffic, than others.
@@ -37,7 +39,11 @@ final class EvenLeaders implements BalanceRule {
     private final Quantity leaders;
     private final Quantity bytes;
     private final Quantity requests;
-    private final List<PlannedPartition> movable;
+    private final Map<PlannedNode, List<PlannedPartition>> movable;
+
+    /// The partitions that a node has in common with each other node. These moves do not change them.
+    private final Map<PlannedNode, Map<PlannedNode, List<PlannedPartition>>> common = new HashMap<>();
+
     private final boolean isTrafficKnown;
 
     EvenLeaders(PlannedCluster cluster) {
@@ -52,10 +58,7 @@ final class EvenLeaders implements BalanceRule {
                 TOLERATED_SHARE_OF_TRAFFIC);
         this.bytes = new Quantity(
                 nodes, PlannedNode::ledBytesPerSecond, _ -> 1, TOLERATED_BYTES_PER_SECOND, TOLERATED_SHARE_OF_TRAFFIC);
-        this.movable = cluster.partitions().stream()
-                .filter(partition ->
-                        partition.canBeBalanced() && partition.replicas().size() > 1)
-                .toList();
+        this.movable = PlannedCluster.balanceableByNode(cluster.partitions());
         this.isTrafficKnown = isTrafficKnown(cluster.partitions());
     }
 
@@ -104,9 +107,9 @@ final class EvenLeaders implements BalanceRule {
     private @Nullable PlannedPartition findBest(Pair pair) {
         PlannedPartition best = null;
         double bestChange = -MIN_IMPROVEMENT;
-        for (var partition : movable) {
-            if (partition.replicas().getFirst() != pair.source()
-                    || !partition.replicas().contains(pair.target())) continue;
+        var byTarget = common.computeIfAbsent(pair.source(), this::commonPartitions);
+        for (var partition : byTarget.getOrDefault(pair.target(), List.of())) {
+            if (partition.replicas().getFirst() != pair.source()) continue;
             double change = WEIGHT_OF_LEADERS * leaders.changeOfUnevenness(pair, 1)
                     + bytes.changeOfUnevenness(
                             pair, (double) partition.traffic().bytesPerSecond())
@@ -118,5 +121,9 @@ final class EvenLeaders implements BalanceRule {
             }
         }
         return best;
+    }
+
+    private Map<PlannedNode, List<PlannedPartition>> commonPartitions(PlannedNode node) {
+        return PlannedCluster.balanceableByNode(movable.getOrDefault(node, List.of()));
     }
 }

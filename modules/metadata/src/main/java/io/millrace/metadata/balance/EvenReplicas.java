@@ -4,7 +4,10 @@ import io.millrace.metadata.balance.Quantity.Pair;
 import io.millrace.model.balance.Move;
 import io.millrace.model.balance.MoveReason;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Moves replicas from nodes that have more of them, or more data on their disks, than others.
@@ -30,7 +33,10 @@ final class EvenReplicas implements BalanceRule {
     private final Quantity replicas;
     private final Quantity bytes;
     private final Quantity leaders;
-    private final List<PlannedPartition> movable;
+    private final Map<PlannedNode, List<PlannedPartition>> movable;
+
+    /// The pairs between which no partition [#canMove]. Finding that out takes a look at all replicas of the source.
+    private final Set<Pair> blockedPairs = new HashSet<>();
 
     EvenReplicas(PlannedCluster cluster) {
         this.cluster = cluster;
@@ -46,9 +52,7 @@ final class EvenReplicas implements BalanceRule {
                 TOLERATED_BYTES,
                 TOLERATED_SHARE_OF_BYTES);
         this.leaders = EvenLeaders.leaders(nodes);
-        this.movable = new ArrayList<>(cluster.partitions().stream()
-                .filter(PlannedPartition::canBeBalanced)
-                .toList());
+        this.movable = PlannedCluster.balanceableByNode(cluster.partitions());
     }
 
     @Override
@@ -62,12 +66,18 @@ final class EvenReplicas implements BalanceRule {
 
     /// Null if no partition improves the balance.
     private @Nullable Move findMove(Pair pair, String explanation) {
-        var partition = findBest(pair);
+        var partition = blockedPairs.contains(pair) ? null : findBest(pair);
         if (partition == null) return null;
         // the next search begins behind this partition, so that the moves spread over all topics
-        movable.remove(partition);
-        movable.add(partition);
-        return cluster.move(partition, replicasAfter(partition, pair), MoveReason.UNEVEN_REPLICAS, explanation);
+        for (var node : partition.replicas()) movableOn(node).remove(partition);
+        var move = cluster.move(partition, replicasAfter(partition, pair), MoveReason.UNEVEN_REPLICAS, explanation);
+        for (var node : partition.replicas()) movableOn(node).add(partition);
+        blockedPairs.removeIf(blocked -> canMove(partition, blocked));
+        return move;
+    }
+
+    private List<PlannedPartition> movableOn(PlannedNode node) {
+        return movable.computeIfAbsent(node, _ -> new ArrayList<>());
     }
 
     private static List<PlannedNode> replicasAfter(PlannedPartition partition, Pair pair) {
@@ -81,9 +91,11 @@ final class EvenReplicas implements BalanceRule {
         PlannedPartition best = null;
         double bestChange = Double.MAX_VALUE;
         int compared = 0;
-        for (var partition : movable) {
+        boolean isBlocked = true;
+        for (var partition : movableOn(pair.source())) {
             if (compared == MAX_COMPARED) break;
             if (!canMove(partition, pair)) continue;
+            isBlocked = false;
             double change = replicas.changeOfUnevenness(pair, 1)
                     + bytes.changeOfUnevenness(pair, (double) partition.sizeBytes());
             if (change >= -MIN_IMPROVEMENT) continue;
@@ -94,6 +106,7 @@ final class EvenReplicas implements BalanceRule {
                 bestChange = change;
             }
         }
+        if (isBlocked) blockedPairs.add(pair);
         return best;
     }
 
@@ -103,10 +116,8 @@ final class EvenReplicas implements BalanceRule {
         if (!replicas.contains(pair.source()) || replicas.contains(pair.target())) return false;
         if (!pair.target().hasAmpleSpaceFor(partition.sizeBytes())) return false;
         boolean isSameRack = pair.source().rack().equals(pair.target().rack());
-        return isSameRack || racks(replicasAfter(partition, pair)) >= partition.racks();
-    }
-
-    private static long racks(List<PlannedNode> nodes) {
-        return nodes.stream().map(PlannedNode::rack).distinct().count();
+        return isSameRack
+                || partition.copiesIn(pair.target().rack()) == 0
+                || partition.copiesIn(pair.source().rack()) > 1;
     }
 }

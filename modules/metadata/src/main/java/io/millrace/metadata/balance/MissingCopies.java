@@ -26,7 +26,8 @@ final class MissingCopies implements BalanceRule {
     }
 
     private static boolean lacksCopies(PlannedPartition partition) {
-        return keptReplicas(partition).size() < wantedCopies(partition);
+        for (var node : partition.replicas()) if (node.isLost()) return true;
+        return partition.replicas().size() < wantedCopies(partition);
     }
 
     /// A partition with more copies than its replication factor keeps them.

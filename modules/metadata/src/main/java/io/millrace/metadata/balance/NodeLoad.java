@@ -17,7 +17,7 @@ public record NodeLoad(
     public static final NodeLoad UNKNOWN = new NodeLoad(-1, -1, Map.of());
 
     public NodeLoad {
-        partitions = InsertionOrdered.copyOf(partitions);
+        partitions = new PartitionLoads(partitions);
         delayedBytes = InsertionOrdered.copyOf(delayedBytes);
     }
 

@@ -11,21 +11,26 @@ import io.millrace.model.balance.Move;
 import io.millrace.model.balance.MoveReason;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// The nodes and partitions of a cluster while a plan is made. Each move changes them, so the next one builds on
 /// it. Mutable.
 final class PlannedCluster {
 
     private final BalanceInput input;
-    private final TreeMap<Integer, PlannedNode> nodes = new TreeMap<>();
+    private final Map<Integer, PlannedNode> nodes = new LinkedHashMap<>();
     private final List<PlannedPartition> partitions = new ArrayList<>();
 
     PlannedCluster(BalanceInput input) {
         this.input = input;
-        for (var node : input.image().nodes())
+        var byId = input.image().nodes().stream()
+                .sorted(Comparator.comparingInt(Node::id))
+                .toList();
+        for (var node : byId)
             nodes.put(
                     node.id(),
                     new PlannedNode(
@@ -55,10 +60,8 @@ final class PlannedCluster {
         for (int i = 0; i < topic.partitions().size(); i++) {
             var state = topic.partitions().get(i);
             var id = new PartitionId(topic.id(), i);
-            var replicas = state.target().stream()
-                    .filter(nodes::containsKey)
-                    .map(this::node)
-                    .toList();
+            var replicas = new ArrayList<PlannedNode>(state.replicas().size());
+            for (int node : state.target()) findNode(node).ifPresent(replicas::add);
             var load = loadOf(id, state);
             var partition = new PlannedPartition(id, topic.name(), factor, state, replicas, load);
             partitions.add(partition);
@@ -92,12 +95,6 @@ final class PlannedCluster {
         return Optional.ofNullable(nodes.get(id));
     }
 
-    private PlannedNode node(int id) {
-        var node = nodes.get(id);
-        if (node == null) throw new IllegalArgumentException("there is no node " + id);
-        return node;
-    }
-
     /// In the order of their ids.
     List<PlannedNode> nodes() {
         return List.copyOf(nodes.values());
@@ -111,6 +108,17 @@ final class PlannedCluster {
     /// Internal topics first, then by name and number.
     List<PlannedPartition> partitions() {
         return partitions;
+    }
+
+    /// The partitions that [PlannedPartition#canBeBalanced], by each node with a replica, in the same order.
+    static Map<PlannedNode, List<PlannedPartition>> balanceableByNode(List<PlannedPartition> partitions) {
+        var byNode = new HashMap<PlannedNode, List<PlannedPartition>>();
+        for (var partition : partitions) {
+            if (!partition.canBeBalanced()) continue;
+            for (var node : partition.replicas())
+                byNode.computeIfAbsent(node, _ -> new ArrayList<>()).add(partition);
+        }
+        return byNode;
     }
 
     /// Changes the replicas of a partition, and returns the move that does so.

@@ -2,7 +2,6 @@ package io.millrace.metadata.balance;
 
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
-import java.util.HashSet;
 import java.util.List;
 
 /// A partition while a plan is made, with its replicas after the moves so far. Mutable.
@@ -32,7 +31,7 @@ final class PlannedPartition {
         this.load = load;
         // a move to a node that is gone does not complete by itself
         this.isMoving = state.isReassigning() && replicas.stream().noneMatch(PlannedNode::isGone);
-        this.isComplete = new HashSet<>(state.inSync()).containsAll(state.replicas());
+        this.isComplete = state.inSync().containsAll(state.replicas());
         this.hasLeader = state.hasLeader();
         this.replicas = List.copyOf(replicas);
     }
@@ -85,7 +84,20 @@ final class PlannedPartition {
 
     /// The number of different racks with a replica.
     long racks() {
-        return replicas.stream().map(PlannedNode::rack).distinct().count();
+        int racks = 0;
+        for (int i = 0; i < replicas.size(); i++) if (copiesIn(replicas.get(i).rack(), i) == 0) racks++;
+        return racks;
+    }
+
+    int copiesIn(String rack) {
+        return copiesIn(rack, replicas.size());
+    }
+
+    /// Among the replicas before position `end`.
+    private int copiesIn(String rack, int end) {
+        int copies = 0;
+        for (int i = 0; i < end; i++) if (replicas.get(i).rack().equals(rack)) copies++;
+        return copies;
     }
 
     void setReplicas(List<PlannedNode> replicas) {

@@ -2,7 +2,7 @@ package io.millrace.metadata.balance;
 
 import io.millrace.model.balance.Move;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -53,15 +53,24 @@ final class Quantity {
     /// The pairs of nodes between which something should move: at least one of them has much more or less than its
     /// share. Those with the largest difference come first.
     private List<Pair> unevenPairs() {
-        var pairs = new ArrayList<Pair>();
-        for (var source : nodes) {
-            for (var target : nodes) {
-                boolean isUneven = excess(source) > tolerance || -excess(target) > tolerance;
-                if (isUneven && excess(source) > excess(target)) pairs.add(new Pair(source, target));
+        record Candidate(Pair pair, double difference) {}
+        double[] excess = nodes.stream().mapToDouble(this::excess).toArray();
+        double least = Arrays.stream(excess).min().orElse(0);
+        var largest = new ArrayList<Candidate>();
+        double toExceed = 0;
+        for (int source = 0; source < excess.length; source++) {
+            for (int target = 0; target < excess.length && excess[source] - least > toExceed; target++) {
+                double difference = excess[source] - excess[target];
+                boolean isUneven = excess[source] > tolerance || -excess[target] > tolerance;
+                if (!isUneven || difference <= toExceed) continue;
+                int rank = largest.size();
+                while (rank > 0 && largest.get(rank - 1).difference() < difference) rank--;
+                largest.add(rank, new Candidate(new Pair(nodes.get(source), nodes.get(target)), difference));
+                if (largest.size() > MAX_PAIRS) largest.removeLast();
+                if (largest.size() == MAX_PAIRS) toExceed = largest.getLast().difference();
             }
         }
-        pairs.sort(Comparator.comparingDouble(pair -> excess(pair.target()) - excess(pair.source())));
-        return pairs.subList(0, Math.min(MAX_PAIRS, pairs.size()));
+        return largest.stream().map(Candidate::pair).toList();
     }
 
     /// The first move that `search` finds between two nodes of [#unevenPairs]; null if it finds none.

@@ -39,9 +39,9 @@ public record ReplicationDefaults(int topics, int offsets, int transactions, int
     /// do not count yet. Only a factor that was chosen for a topic may ask for more replicas than there are nodes.
     public long countPartitionsMissingReplicas(ClusterImage image) {
         long count = 0;
+        int nodes = NodeSettings.countTakingReplicas(image);
         for (var topic : image.topics()) {
-            int factor =
-                    Math.max(ownFactor(image, topic), factorOf(image, topic, NodeSettings.countTakingReplicas(image)));
+            int factor = Math.max(ownFactor(image, topic), factorOf(image, topic, nodes));
             count += topic.partitions().stream()
                     .filter(state -> state.original().size() < factor)
                     .count();

@@ -72,7 +72,14 @@ final class LeaderAndIsrRules {
 
     /// The state after nodes or settings changed. A fenced node leaves the ISR, and may stay eligible.
     PartitionState withCurrentNodes(Topic topic, PartitionState state) {
-        return withIsr(topic, state, state.inSync());
+        return isSettled(state) ? state : withIsr(topic, state, state.inSync());
+    }
+
+    /// Whether all replicas are in sync and may lead, so that no setting changes the state. Most partitions are.
+    private boolean isSettled(PartitionState state) {
+        if (!state.hasLeader() || state.isReassigning() || !state.inSync().equals(state.replicas())) return false;
+        for (int id : state.replicas()) if (eligibility.fitness(id) != NodeFitness.AVAILABLE) return false;
+        return state.eligibleLeaders().isEmpty();
     }
 
     /// The state with exactly these replicas in sync, as far as they are live.
@@ -200,9 +207,11 @@ final class LeaderAndIsrRules {
             Collection<Integer> candidates,
             Collection<Integer> complete) {
         var next = withLeaderAndIsr(topic, state, replicas, candidates, complete);
-        int minBefore = MinInSyncReplicas.of(image, topic.name(), next);
-        int minAfter = MinInSyncReplicas.of(image, topic.name(), next.target().size());
-        if (ReassignmentRules.isComplete(next, minBefore, minAfter)) {
+        if (next.isReassigning()
+                && ReassignmentRules.isComplete(
+                        next,
+                        MinInSyncReplicas.of(image, topic.name(), next),
+                        MinInSyncReplicas.of(image, topic.name(), next.target().size()))) {
             var target = new Replicas(next.target(), ReplicaMove.NONE, next.verification());
             next = withLeaderAndIsr(topic, next, target, next.inSync(), completeReplicas(next));
         }
@@ -217,9 +226,8 @@ final class LeaderAndIsrRules {
             Replicas replicas,
             Collection<Integer> candidates,
             Collection<Integer> complete) {
-        var inSync = replicas.ids().stream()
-                .filter(id -> candidates.contains(id) && eligibility.isLive(id))
-                .toList();
+        List<Integer> inSync = new ArrayList<>(replicas.ids());
+        inSync.removeIf(id -> !candidates.contains(id) || !eligibility.isLive(id));
         int leader = eligibility.bestLeader(inSync, state.leader());
         if (!state.hasLeader() && image.remoteLogs().awaitingBackup().contains(topic.id())) {
             leader = PartitionState.NO_LEADER;

@@ -55,7 +55,9 @@ public final class LeaderElections {
     /// @param loads what the nodes report, by id
     public static List<TopicPartitionRef> findImpairedReplicas(ClusterImage image, Map<Integer, NodeLoad> loads) {
         var elections = new LeaderElections(image, loads);
-        return allPartitions(image).stream().filter(elections::canRelieve).toList();
+        return partitionsWhere(image, _ -> true).stream()
+                .filter(elections::canRelieve)
+                .toList();
     }
 
     private boolean canRelieve(TopicPartitionRef partition) {
@@ -70,7 +72,7 @@ public final class LeaderElections {
         var requested = command.partitions();
         var records = new ArrayList<MetadataRecord>();
         var results = new ArrayList<ElectedLeader>();
-        var partitions = requested == null ? allPartitions(image) : requested;
+        var partitions = requested == null ? partitionsWhere(image, state -> mayNeed(command, state)) : requested;
         var duplicates = DuplicateItems.find(partitions);
         for (var partition : partitions) {
             if (duplicates.contains(partition)) continue;
@@ -83,10 +85,16 @@ public final class LeaderElections {
         return new ControllerResult(records, new LeadersElected(results));
     }
 
-    private static List<TopicPartitionRef> allPartitions(ClusterImage image) {
+    /// Without reports of impaired replicas, a partition with its preferred leader needs no election of any kind.
+    private static boolean mayNeed(ElectLeaders election, PartitionState state) {
+        return !election.loads().isEmpty() || state.leader() != state.replicas().getFirst();
+    }
+
+    private static List<TopicPartitionRef> partitionsWhere(ClusterImage image, Predicate<PartitionState> condition) {
         var partitions = new ArrayList<TopicPartitionRef>();
         image.topics().stream().sorted(Comparator.comparing(Topic::name)).forEach(topic -> {
-            for (int i = 0; i < topic.partitions().size(); i++) partitions.add(new TopicPartitionRef(topic.name(), i));
+            for (int i = 0; i < topic.partitions().size(); i++)
+                if (condition.test(topic.partitions().get(i))) partitions.add(new TopicPartitionRef(topic.name(), i));
         });
         return partitions;
     }

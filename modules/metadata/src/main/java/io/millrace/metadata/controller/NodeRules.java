@@ -83,7 +83,13 @@ final class NodeRules {
                     ? isrRules.withLostReplica(topic, state, id)
                     : isrRules.withUnverified(topic, state, List.of(id));
         };
-        return changeNode(image, node, restart, state -> SingleVoter.onRegistered(image, id, state, nowMs));
+        return changeNode(
+                image,
+                node,
+                restart,
+                SingleVoter.isOnlyVoter(image, id)
+                        ? state -> SingleVoter.onRegistered(state, nowMs)
+                        : UnaryOperator.identity());
     }
 
     private static Refused removedError(int id) {

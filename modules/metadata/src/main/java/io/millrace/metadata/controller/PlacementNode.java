@@ -6,6 +6,7 @@ import io.millrace.metadata.placement.NodeFitness;
 import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.metadata.placement.ReplicaCandidate;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 
 /// A node while a command places replicas; counts those that it gets. The controller does not know the sizes of
@@ -34,12 +35,11 @@ final class PlacementNode implements ReplicaCandidate {
     /// The same with the replicas that they have.
     static List<PlacementNode> withReplicas(ClusterImage image) {
         var nodes = allOf(image);
-        for (var topic : image.topics()) {
+        var counts = new HashMap<Integer, Integer>();
+        for (var topic : image.topics())
             for (var partition : topic.partitions())
-                nodes.stream()
-                        .filter(node -> partition.target().contains(node.id()))
-                        .forEach(PlacementNode::addReplica);
-        }
+                for (int id : partition.target()) counts.merge(id, 1, Integer::sum);
+        for (var node : nodes) node.replicas = counts.getOrDefault(node.id(), 0);
         return nodes;
     }
 

@@ -8,6 +8,7 @@ import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.metadata.placement.TargetSelection;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -89,10 +90,11 @@ final class ReplicaPlacement {
         nextLeader++;
         var chosen = new ArrayList<>(List.of(leader));
         leader.addReplica();
-        var turn = Comparator.<PlacementNode>comparingInt(
-                node -> Math.floorMod(nodes.indexOf(node) - after, nodes.size()));
+        var inTurn = new ArrayList<>(nodes);
+        Collections.rotate(inTurn, -Math.floorMod(after, nodes.size()));
         while (chosen.size() < factor) {
-            var follower = TargetSelection.select(nodes, chosen, 0, turn).orElseThrow();
+            var follower =
+                    TargetSelection.select(inTurn, chosen, 0, (_, _) -> 0).orElseThrow();
             chosen.add(follower);
             follower.addReplica();
         }

@@ -11,9 +11,9 @@ public final class SingleVoter {
 
     private SingleVoter() {}
 
-    /// The state after a new process of `node` has registered: the voter skips all epochs that other nodes may know.
-    static PartitionState onRegistered(ClusterImage image, int node, PartitionState state, long nowMs) {
-        boolean mayBeKnown = isOnlyVoter(image, node) && !state.awaitsLeaderAfterRecovery();
+    /// The state after a new process of the only voter has registered: it skips all epochs that other nodes may know.
+    static PartitionState onRegistered(PartitionState state, long nowMs) {
+        boolean mayBeKnown = !state.awaitsLeaderAfterRecovery();
         return mayBeKnown ? SkippedEpochs.skip(state, SkippedEpochs.clockSeconds(nowMs)) : state;
     }
 

@@ -25,7 +25,7 @@ public final class ClusterImage {
             ClusterProperties.NONE,
             Map.of(),
             TopicsImage.NONE,
-            Map.of(),
+            BucketMap.empty(),
             AccessControlImage.NONE,
             RemoteLogs.NONE,
             Links.NONE);
@@ -34,7 +34,7 @@ public final class ClusterImage {
     private final ClusterProperties properties;
     private final Map<Integer, Node> nodes;
     private final TopicsImage topics;
-    private final Map<ConfigResource, Map<String, String>> configs;
+    private final BucketMap<ConfigResource, Map<String, String>> configs;
     private final AccessControlImage accessControl;
     private final RemoteLogs remoteLogs;
     private final Links links;
@@ -47,7 +47,7 @@ public final class ClusterImage {
             ClusterProperties properties,
             Map<Integer, Node> nodes,
             TopicsImage topics,
-            Map<ConfigResource, Map<String, String>> configs,
+            BucketMap<ConfigResource, Map<String, String>> configs,
             AccessControlImage accessControl,
             RemoteLogs remoteLogs,
             Links links) {
@@ -77,11 +77,30 @@ public final class ClusterImage {
         return ImageRecords.of(this);
     }
 
-    /// A hash of the contents, without the index. The first call is expensive, because it encodes the whole image.
+    /// A hash of the contents, without the index. The first call is expensive, because it reads the whole image.
     public long hash() {
         var known = hash;
-        if (known == null) hash = known = MetadataRecordCodec.hash(records());
+        if (known == null) hash = known = ImageHash.of(this);
         return known;
+    }
+
+    /// An equal image that shares the memory of equal topics and settings with `other`. The first call for images that
+    /// were built apart compares all partitions.
+    public ClusterImage sharing(ClusterImage other) {
+        return new ClusterImage(
+                index,
+                properties,
+                nodes,
+                topics.sharing(other.topics),
+                configs.sharing(other.configs),
+                accessControl,
+                remoteLogs,
+                links);
+    }
+
+    /// Takes no time.
+    public PartitionCounts partitionCounts() {
+        return topics.counts();
     }
 
     /// The difference to an earlier image of the same cluster.
@@ -261,7 +280,7 @@ public final class ClusterImage {
         return nodes;
     }
 
-    Map<ConfigResource, Map<String, String>> configMaps() {
+    BucketMap<ConfigResource, Map<String, String>> configMaps() {
         return configs;
     }
 

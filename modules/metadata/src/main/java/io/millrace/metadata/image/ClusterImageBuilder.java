@@ -59,7 +59,8 @@ final class ClusterImageBuilder {
     private final Map<String, Uuid> createdNames = new LinkedHashMap<>();
     private final List<Uuid> deletedIds = new ArrayList<>();
     private @Nullable Map<Integer, Node> nodes;
-    private @Nullable Map<ConfigResource, Map<String, String>> configs;
+    private final Map<ConfigResource, Map<String, String>> changedConfigs = new LinkedHashMap<>();
+    private PartitionCounts counts;
     private ClusterProperties properties;
     private AccessControlImage accessControl;
     private @Nullable Map<Uuid, Acl> acls;
@@ -79,6 +80,7 @@ final class ClusterImageBuilder {
     ClusterImageBuilder(ClusterImage before, long index) {
         this.before = before;
         this.index = index;
+        this.counts = before.partitionCounts();
         this.properties = before.properties();
         this.accessControl = before.accessControl();
         this.views = before.topicsImage().views();
@@ -121,13 +123,16 @@ final class ClusterImageBuilder {
             case TopicCreated(var id, var name) -> createTopic(id, name);
             case PartitionCreated(var id, int partition, var state) -> {
                 var topic = mutableTopic(id);
-                check(partition == topic.partitions().size(), "partition " + partition + " is not the next one");
+                if (partition != topic.partitions().size())
+                    throw new IllegalArgumentException("partition " + partition + " is not the next one");
                 topic.partitions().add(state);
+                counts = counts.plus(state);
             }
             case PartitionChanged(var id, int partition, var state) -> {
                 var topic = mutableTopic(id);
-                check(partition < topic.partitions().size(), "there is no partition " + partition);
-                topic.partitions().set(partition, state);
+                if (partition >= topic.partitions().size())
+                    throw new IllegalArgumentException("there is no partition " + partition);
+                counts = counts.minus(topic.partitions().set(partition, state)).plus(state);
             }
             case TopicDeleted(var id) -> deleteTopic(id);
             case TopicTombstone(var id) -> deletedIds.add(id);
@@ -204,7 +209,7 @@ final class ClusterImageBuilder {
                 properties,
                 nodes == null ? before.nodeMap() : Collections.unmodifiableMap(nodes),
                 buildTopics(),
-                configs == null ? before.configMaps() : Collections.unmodifiableMap(configs),
+                before.configMaps().with(changedConfigs, Map::isEmpty),
                 buildAccessControl(),
                 remoteLogs.build(),
                 links.build());
@@ -214,7 +219,7 @@ final class ClusterImageBuilder {
     private TopicsImage buildTopics() {
         var topics = changedTopics.isEmpty() && deletedIds.isEmpty()
                 ? before.topicsImage()
-                : before.topicsImage().with(buildChangedTopics(), deletedTopics.values(), deletedIds);
+                : before.topicsImage().with(buildChangedTopics(), deletedTopics.values(), deletedIds, counts);
         return views == topics.views() && provenance == topics.provenance() ? topics : topics.with(views, provenance);
     }
 
@@ -264,6 +269,9 @@ final class ClusterImageBuilder {
         var existing = existingTopic(id);
         check(changed != null || existing.isPresent(), "there is no topic " + id);
         var name = changed != null ? changed.name() : existing.orElseThrow().name();
+        var partitions =
+                changed != null ? changed.partitions() : existing.orElseThrow().partitions();
+        for (var state : partitions) counts = counts.minus(state);
         createdNames.remove(name, id);
         existing.ifPresent(topic -> deletedTopics.put(id, topic));
         deletedIds.add(id);
@@ -293,11 +301,12 @@ final class ClusterImageBuilder {
     }
 
     private void changeConfigs(ConfigResource resource, Consumer<Map<String, String>> change) {
-        putOrRemove(mutableConfigs(), resource, changedCopy(currentConfigs().getOrDefault(resource, Map.of()), change));
+        changedConfigs.put(
+                resource, changedCopy(changedConfigs.getOrDefault(resource, before.config(resource)), change));
     }
 
     private void removeConfigs(ConfigResource resource) {
-        if (currentConfigs().containsKey(resource)) mutableConfigs().remove(resource);
+        changedConfigs.put(resource, Map.of());
     }
 
     private void changeQuotas(QuotaEntity entity, Consumer<Map<String, Double>> change) {
@@ -332,15 +341,6 @@ final class ClusterImageBuilder {
     private Map<Integer, Node> mutableNodes() {
         if (nodes == null) nodes = new LinkedHashMap<>(before.nodeMap());
         return nodes;
-    }
-
-    private Map<ConfigResource, Map<String, String>> currentConfigs() {
-        return configs == null ? before.configMaps() : configs;
-    }
-
-    private Map<ConfigResource, Map<String, String>> mutableConfigs() {
-        if (configs == null) configs = new LinkedHashMap<>(before.configMaps());
-        return configs;
     }
 
     private static <K, V> Map<K, V> changedCopy(Map<K, V> map, Consumer<Map<K, V>> change) {

@@ -1,5 +1,7 @@
 package io.millrace.metadata.image;
 
+import org.jspecify.annotations.Nullable;
+
 /// A resource with its own settings: a topic, a broker or all brokers, a group, or a client metrics subscription.
 ///
 /// @param name the name of the topic, group or subscription; for brokers the id in decimal, or empty for all
@@ -51,5 +53,16 @@ public record ConfigResource(Kind kind, String name) implements Comparable<Confi
     public int compareTo(ConfigResource other) {
         int byKind = kind.compareTo(other.kind);
         return byKind != 0 ? byKind : name.compareTo(other.name);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ConfigResource resource && kind == resource.kind && name.equals(resource.name);
+    }
+
+    /// The same in every process, unlike the hash code of an enum constant; see [BucketMap].
+    @Override
+    public int hashCode() {
+        return 31 * name.hashCode() + kind.code();
     }
 }

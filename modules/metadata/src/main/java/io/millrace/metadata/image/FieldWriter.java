@@ -23,6 +23,10 @@ public final class FieldWriter {
         return size;
     }
 
+    void clear() {
+        size = 0;
+    }
+
     public byte[] toBytes() {
         return Arrays.copyOf(bytes, size);
     }
@@ -107,10 +111,12 @@ public final class FieldWriter {
     }
 
     private void fixedLong(long value) {
-        append(ByteBuffer.allocate(Long.BYTES).putLong(value).flip());
+        ensureCapacity(Long.BYTES);
+        for (int shift = Long.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE)
+            bytes[size++] = (byte) (value >>> shift);
     }
 
-    private void append(ByteBuffer added) {
+    void append(ByteBuffer added) {
         int length = added.remaining();
         ensureCapacity(length);
         added.get(bytes, size, length);

@@ -33,21 +33,21 @@ public record ImageDelta(
     /// @param partitions numbers of the new or changed partitions, in ascending order
     public record ChangedTopic(Topic before, Topic now, List<Integer> partitions) {}
 
-    /// Compares every topic if any changed; topics that both images share compare fast.
+    /// Compares only the topics and settings that the images do not share.
     static ImageDelta between(ClusterImage earlier, ClusterImage later) {
         var created = new ArrayList<Topic>();
         var changed = new ArrayList<ChangedTopic>();
         var deleted = new ArrayList<Topic>();
-        if (earlier.topicsImage() != later.topicsImage()) {
-            for (var now : later.topics()) {
-                var before = earlier.topic(now.id()).orElse(null);
-                if (before == null) created.add(now);
-                else if (!before.equals(now)) addChange(before, now, changed);
-            }
-            for (var before : earlier.topics()) {
-                if (later.topic(before.id()).isEmpty()) deleted.add(before);
-            }
-        }
+        var earlierTopics = earlier.topicsImage().byId();
+        var laterTopics = later.topicsImage().byId();
+        laterTopics.forEachNotIn(earlierTopics, (id, now) -> {
+            var before = earlierTopics.get(id);
+            if (before == null) created.add(now);
+            else addChange(before, now, changed);
+        });
+        earlierTopics.forEachNotIn(laterTopics, (id, before) -> {
+            if (!laterTopics.containsKey(id)) deleted.add(before);
+        });
         return new ImageDelta(
                 List.copyOf(created),
                 List.copyOf(changed),
@@ -61,6 +61,7 @@ public record ImageDelta(
 
     /// The views of `image` that `other` does not have.
     private static List<TopicView> missingViews(ClusterImage image, ClusterImage other) {
+        if (image.topicsImage().views() == other.topicsImage().views()) return List.of();
         return image.views().stream()
                 .filter(view -> other.view(view.id()).isEmpty())
                 .toList();
@@ -69,8 +70,10 @@ public record ImageDelta(
     private static void addChange(Topic before, Topic now, List<ChangedTopic> changed) {
         var partitions = new ArrayList<Integer>();
         for (int i = 0; i < now.partitions().size(); i++) {
+            // unlike a call of equals, this does not load a shared state from memory
             if (i >= before.partitions().size()
-                    || !before.partitions().get(i).equals(now.partitions().get(i))) partitions.add(i);
+                    || !Objects.equals(
+                            before.partitions().get(i), now.partitions().get(i))) partitions.add(i);
         }
         if (!partitions.isEmpty()) changed.add(new ChangedTopic(before, now, List.copyOf(partitions)));
     }
@@ -86,10 +89,10 @@ public record ImageDelta(
 
     /// Adds the resources in `configs` whose settings are different, or missing, in `otherConfigs`.
     private static void addDifferences(
-            Map<ConfigResource, Map<String, String>> configs,
-            Map<ConfigResource, Map<String, String>> otherConfigs,
+            BucketMap<ConfigResource, Map<String, String>> configs,
+            BucketMap<ConfigResource, Map<String, String>> otherConfigs,
             Collection<ConfigResource> changed) {
-        configs.forEach((resource, settings) -> {
+        configs.forEachNotIn(otherConfigs, (resource, settings) -> {
             if (!Objects.equals(settings, otherConfigs.get(resource))) changed.add(resource);
         });
     }

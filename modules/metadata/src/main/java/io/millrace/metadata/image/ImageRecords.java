@@ -27,6 +27,7 @@ import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,15 @@ final class ImageRecords {
 
     /// Sorted, so that equal contents give equal records.
     static List<MetadataRecord> of(ClusterImage image) {
+        return of(image, image.topics());
+    }
+
+    /// The same without the records that create topics and partitions.
+    static List<MetadataRecord> withoutTopics(ClusterImage image) {
+        return of(image, List.of());
+    }
+
+    private static List<MetadataRecord> of(ClusterImage image, Collection<Topic> topics) {
         var records = new ArrayList<MetadataRecord>();
         var properties = image.properties();
         if (!properties.clusterId().isEmpty()) records.add(new ClusterCreated(properties.clusterId()));
@@ -54,7 +64,7 @@ final class ImageRecords {
         properties.removedNodes().forEach(id -> records.add(new NodeRemoved(id)));
         sorted(image.nodeMap()).values().forEach(node -> records.add(new NodeRegistered(node)));
         image.topicsImage().deletedIds().forEach(id -> records.add(new TopicTombstone(id)));
-        image.topics().stream().sorted(Comparator.comparing(Topic::name)).forEach(topic -> {
+        topics.stream().sorted(Comparator.comparing(Topic::name)).forEach(topic -> {
             records.add(new TopicCreated(topic.id(), topic.name()));
             for (int i = 0; i < topic.partitions().size(); i++) {
                 records.add(

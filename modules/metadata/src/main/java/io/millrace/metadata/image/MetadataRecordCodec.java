@@ -55,15 +55,13 @@ public final class MetadataRecordCodec {
     /// The same with a [Verification] too.
     private static final int VERIFICATION_VERSION = 4;
 
-    private static final long HASH_SEED = 0xcbf29ce484222325L;
-    private static final long HASH_FACTOR = 0x100000001b3L;
-
     private MetadataRecordCodec() {}
 
     /// @throws IllegalArgumentException when a text cannot be written as UTF-8
     public static byte[] encode(List<MetadataRecord> records) {
         var out = new FieldWriter();
-        out.list(records, record -> write(record, out));
+        var body = new FieldWriter();
+        out.list(records, record -> write(record, body, out));
         return out.toBytes();
     }
 
@@ -77,15 +75,20 @@ public final class MetadataRecordCodec {
         return List.copyOf(records);
     }
 
-    /// A hash of the encoded records (FNV-1a), the same on every machine.
-    static long hash(List<MetadataRecord> records) {
-        long hash = HASH_SEED;
-        for (byte b : encode(records)) hash = (hash ^ (b & 0xff)) * HASH_FACTOR;
-        return hash;
+    /// Joins encoded lists of records to one list, without decoding the records.
+    public static byte[] concat(List<ByteBuffer> lists) {
+        var bodies = lists.stream().map(ByteBuffer::slice).toList();
+        long count = 0;
+        for (var body : bodies) count += new FieldReader(body).count();
+        var out = new FieldWriter();
+        out.count(count);
+        bodies.forEach(out::append);
+        return out.toBytes();
     }
 
-    private static void write(MetadataRecord record, FieldWriter out) {
-        var body = new FieldWriter();
+    /// @param body a buffer to reuse
+    private static void write(MetadataRecord record, FieldWriter body, FieldWriter out) {
+        body.clear();
         int type = writeBody(record, body);
         out.unsignedByte(type);
         out.unsignedByte(version(record, type));

@@ -31,9 +31,10 @@ public record PartitionState(
     public static final int NO_LEADER = -1;
 
     public PartitionState {
-        replicas = List.copyOf(replicas);
-        inSync = List.copyOf(inSync);
-        eligibleLeaders = List.copyOf(eligibleLeaders);
+        replicas = NodeIds.copyOf(replicas);
+        inSync = NodeIds.copyOf(inSync);
+        if (inSync.equals(replicas)) inSync = replicas;
+        eligibleLeaders = NodeIds.copyOf(eligibleLeaders);
     }
 
     /// A partition with nothing to verify.

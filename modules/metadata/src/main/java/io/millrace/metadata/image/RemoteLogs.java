@@ -18,9 +18,10 @@ public final class RemoteLogs {
     /// The [#recoveryIndex] of a cluster that is not recovering.
     public static final long NO_RECOVERY = -1;
 
-    static final RemoteLogs NONE = new RemoteLogs(Map.of(), StoreClock.NONE, Set.of(), false, NO_RECOVERY, Set.of());
+    static final RemoteLogs NONE =
+            new RemoteLogs(BucketMap.empty(), StoreClock.NONE, Set.of(), false, NO_RECOVERY, Set.of());
 
-    private final Map<Uuid, Map<Integer, RemoteLog>> byTopic;
+    private final BucketMap<Uuid, Map<Integer, RemoteLog>> byTopic;
     private final StoreClock clock;
     private final Set<Uuid> followed;
     private final boolean isRestoring;
@@ -28,7 +29,7 @@ public final class RemoteLogs {
     private final Set<Uuid> awaitingBackup;
 
     private RemoteLogs(
-            Map<Uuid, Map<Integer, RemoteLog>> byTopic,
+            BucketMap<Uuid, Map<Integer, RemoteLog>> byTopic,
             StoreClock clock,
             Set<Uuid> followed,
             boolean isRestoring,
@@ -96,13 +97,10 @@ public final class RemoteLogs {
     }
 
     /// The partitions of existing topics whose [RemoteLog] differs from that in `earlier`.
-    @SuppressWarnings("ReferenceEquality") // images share these maps until they change
     public List<PartitionId> changedSince(RemoteLogs earlier) {
-        if (byTopic == earlier.byTopic) return List.of();
         var changed = new ArrayList<PartitionId>();
-        byTopic.forEach((topic, logs) -> {
+        byTopic.forEachNotIn(earlier.byTopic, (topic, logs) -> {
             var before = earlier.ofTopic(topic);
-            if (logs == before) return;
             logs.forEach((index, log) -> {
                 if (!log.equals(before.get(index))) changed.add(new PartitionId(topic, index));
             });
@@ -183,14 +181,10 @@ public final class RemoteLogs {
             return new RemoteLogs(buildLogs(), clock, topics, isRestoring, recoveryIndex, awaiting);
         }
 
-        private Map<Uuid, Map<Integer, RemoteLog>> buildLogs() {
-            if (changed.isEmpty()) return before.byTopic;
-            var all = new LinkedHashMap<>(before.byTopic);
-            changed.forEach((topic, logs) -> {
-                if (logs.isEmpty()) all.remove(topic);
-                else all.put(topic, Collections.unmodifiableMap(logs));
-            });
-            return Collections.unmodifiableMap(all);
+        private BucketMap<Uuid, Map<Integer, RemoteLog>> buildLogs() {
+            var built = new LinkedHashMap<>(changed);
+            built.replaceAll((_, logs) -> Collections.unmodifiableMap(logs));
+            return before.byTopic.with(built, Map::isEmpty);
         }
     }
 }

@@ -1,41 +1,43 @@
 package io.millrace.metadata.image;
 
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 
 /// The topics of an image by name and by id, their views, and the ids of recently deleted topics. Immutable.
 ///
-/// Unchanged topics are shared between images: a change copies the two maps and the partitions of one topic, not
-/// everything.
+/// Unchanged topics are shared between images: a change copies the list of partitions of its topic, and a bucket
+/// of each map.
 final class TopicsImage {
 
     /// The number of deleted topic ids to keep. They tell a node that was down during the deletion which data to
     /// delete.
     static final int MAX_DELETED_IDS = 10_000;
 
-    static final TopicsImage NONE = new TopicsImage(Map.of(), Map.of(), List.of(), ViewsImage.NONE, Provenance.NONE);
+    static final TopicsImage NONE = new TopicsImage(
+            BucketMap.empty(), BucketMap.empty(), PartitionCounts.NONE, List.of(), ViewsImage.NONE, Provenance.NONE);
 
-    private final Map<Uuid, Topic> byId;
-    private final Map<String, Topic> byName;
+    private final BucketMap<Uuid, Topic> byId;
+    private final BucketMap<String, Topic> byName;
+    private final PartitionCounts counts;
 
     private final List<Uuid> deletedIds;
     private final ViewsImage views;
     private final Provenance provenance;
 
     private TopicsImage(
-            Map<Uuid, Topic> byId,
-            Map<String, Topic> byName,
+            BucketMap<Uuid, Topic> byId,
+            BucketMap<String, Topic> byName,
+            PartitionCounts counts,
             List<Uuid> deletedIds,
             ViewsImage views,
             Provenance provenance) {
         this.byId = byId;
         this.byName = byName;
+        this.counts = counts;
         this.deletedIds = deletedIds;
         this.views = views;
         this.provenance = provenance;
@@ -45,20 +47,18 @@ final class TopicsImage {
     ///
     /// @param newDeletedIds the ids to add to [#deletedIds], oldest first; may include topics that this image does
     ///                      not contain
-    TopicsImage with(Collection<Topic> changed, Collection<Topic> deleted, List<Uuid> newDeletedIds) {
-        var ids = new LinkedHashMap<>(byId);
-        var names = new LinkedHashMap<>(byName);
-        for (var topic : deleted) {
-            ids.remove(topic.id());
-            names.remove(topic.name());
-        }
+    TopicsImage with(
+            Collection<Topic> changed, Collection<Topic> deleted, List<Uuid> newDeletedIds, PartitionCounts newCounts) {
+        var ids = new LinkedHashMap<Uuid, Topic>();
+        var names = new LinkedHashMap<String, Topic>();
         for (var topic : changed) {
             ids.put(topic.id(), topic);
             names.put(topic.name(), topic);
         }
         return new TopicsImage(
-                Collections.unmodifiableMap(ids),
-                Collections.unmodifiableMap(names),
+                byId.with(deleted.stream().map(Topic::id).toList(), ids),
+                byName.with(deleted.stream().map(Topic::name).toList(), names),
+                newCounts,
                 withDeletedIds(newDeletedIds),
                 views,
                 provenance);
@@ -66,7 +66,21 @@ final class TopicsImage {
 
     /// A copy with other views and another provenance.
     TopicsImage with(ViewsImage newViews, Provenance newProvenance) {
-        return new TopicsImage(byId, byName, deletedIds, newViews, newProvenance);
+        return new TopicsImage(byId, byName, counts, deletedIds, newViews, newProvenance);
+    }
+
+    /// See [ClusterImage#sharing].
+    TopicsImage sharing(TopicsImage other) {
+        return new TopicsImage(
+                byId.sharing(other.byId), byName.sharing(other.byName), counts, deletedIds, views, provenance);
+    }
+
+    BucketMap<Uuid, Topic> byId() {
+        return byId;
+    }
+
+    PartitionCounts counts() {
+        return counts;
     }
 
     Provenance provenance() {

@@ -114,7 +114,8 @@ public final class ValueCodecs {
     }
 
     public static void ids(List<Integer> ids, FieldWriter out) {
-        out.list(ids, id -> out.number(id));
+        out.count(ids.size());
+        for (int i = 0; i < ids.size(); i++) out.number(ids.get(i));
     }
 
     public static List<Integer> ids(FieldReader in) {

@@ -25,23 +25,39 @@ public final class TargetSelection {
         return select(candidates, others, sizeBytes, Comparator.comparingInt(ReplicaCandidate::id));
     }
 
-    /// @param amongEquals decides between equally suitable nodes
+    /// @param amongEquals decides between equally suitable nodes; if it does not, the first is chosen
     public static <C extends ReplicaCandidate> Optional<C> select(
             Collection<C> candidates,
             Collection<? extends ReplicaCandidate> others,
             long sizeBytes,
             Comparator<? super C> amongEquals) {
-        return candidates.stream()
-                .filter(node -> node.takesReplicas() && node.hasSpaceFor(sizeBytes))
-                .filter(node -> others.stream().noneMatch(other -> other.id() == node.id()))
-                .min(Comparator.comparing((C node) -> node.fitness())
-                        .thenComparingLong(node -> copiesInRack(node.rack(), others))
-                        .thenComparingInt(ReplicaCandidate::replicas)
-                        .thenComparingLong(ReplicaCandidate::storedBytes)
-                        .thenComparing(amongEquals));
+        C best = null;
+        int bestCopies = 0;
+        for (var node : candidates) {
+            if (!node.takesReplicas() || !node.hasSpaceFor(sizeBytes) || isAmong(node, others)) continue;
+            int copies = copiesInRack(node.rack(), others);
+            if (best != null) {
+                int order = node.fitness().compareTo(best.fitness());
+                if (order == 0) order = Integer.compare(copies, bestCopies);
+                if (order == 0) order = Integer.compare(node.replicas(), best.replicas());
+                if (order == 0) order = Long.compare(node.storedBytes(), best.storedBytes());
+                if (order == 0) order = amongEquals.compare(node, best);
+                if (order >= 0) continue;
+            }
+            best = node;
+            bestCopies = copies;
+        }
+        return Optional.ofNullable(best);
     }
 
-    private static long copiesInRack(String rack, Collection<? extends ReplicaCandidate> nodes) {
-        return nodes.stream().filter(node -> node.rack().equals(rack)).count();
+    private static boolean isAmong(ReplicaCandidate node, Collection<? extends ReplicaCandidate> nodes) {
+        for (var other : nodes) if (other.id() == node.id()) return true;
+        return false;
+    }
+
+    private static int copiesInRack(String rack, Collection<? extends ReplicaCandidate> nodes) {
+        int copies = 0;
+        for (var node : nodes) if (node.rack().equals(rack)) copies++;
+        return copies;
     }
 }

@@ -40,11 +40,11 @@ public final class ClusterMetrics {
         metrics.gauge(
                 "millrace_partitions_reassigning",
                 "Partitions of the cluster that are moving to other nodes",
-                () -> count(quorum.image(), PartitionState::isReassigning));
+                () -> quorum.image().partitionCounts().reassigning());
         metrics.gauge(
                 "millrace_partitions_offline",
                 "Partitions of the cluster that have no leader",
-                () -> count(quorum.image(), state -> !state.hasLeader()));
+                () -> quorum.image().partitionCounts().leaderless());
         metrics.gauge(
                 "millrace_nodes_fenced",
                 "Fenced nodes: they are down, or not connected to the controller",

@@ -41,8 +41,9 @@ public final class MetadataCopier implements AutoCloseable {
         participant
                 .quorum()
                 .imageAfter(index, loop)
-                .thenAccept(_ ->
-                        loop.schedule(PAUSE_NS, () -> participant.blocking().execute(this::copy)));
+                .thenAccept(image -> loop.schedule(
+                        image.partitionCounts().scaleInterval(PAUSE_NS),
+                        () -> participant.blocking().execute(this::copy)));
     }
 
     private synchronized void copy() {
