@@ -1,5 +1,6 @@
 package io.millrace.client;
 
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -32,9 +33,19 @@ public final class NodeRequests {
         R send(int node) throws IOException, InterruptedException;
     }
 
-    /// The ids of the nodes that clients can ask.
+    /// The ids of the brokers that clients can ask.
     public static List<Integer> unfencedNodes(RequestSender kafka) throws IOException, InterruptedException {
-        return kafka.send(Call.of(new MetadataRequestData().setTopics(List.of())), METADATA_TIMEOUT).brokers().stream()
+        return nodes(kafka, new MetadataRequestData());
+    }
+
+    /// The same with the dedicated controllers.
+    public static List<Integer> unfencedWithControllers(RequestSender kafka) throws IOException, InterruptedException {
+        return nodes(kafka, PrivateTag.WITH_CONTROLLERS.add(new MetadataRequestData()));
+    }
+
+    private static List<Integer> nodes(RequestSender kafka, MetadataRequestData request)
+            throws IOException, InterruptedException {
+        return kafka.send(Call.of(request.setTopics(List.of())), METADATA_TIMEOUT).brokers().stream()
                 .map(MetadataResponseBroker::nodeId)
                 .sorted()
                 .toList();

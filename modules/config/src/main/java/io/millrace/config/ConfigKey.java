@@ -122,6 +122,18 @@ public record ConfigKey<T>(
         });
     }
 
+    /// A comma-separated list that takes any text, and is empty by default.
+    static ConfigKey<List<String>> ofUncheckedList(String name) {
+        return create(
+                name,
+                Type.LIST,
+                "",
+                text -> Arrays.stream(text.split(",", -1))
+                        .map(String::trim)
+                        .filter(item -> !item.isEmpty())
+                        .toList());
+    }
+
     /// A list whose items must all be in `choices`, without repetition.
     public static ConfigKey<List<String>> subsetOf(String name, String defaultValue, String... choices) {
         return ofList(name, defaultValue)

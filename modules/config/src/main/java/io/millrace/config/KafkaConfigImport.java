@@ -98,6 +98,10 @@ public record KafkaConfigImport(List<Setting> settings, List<StartupConfig.Probl
                     name,
                     newDirectories(entry.value()),
                     "Kafka's data stays where it is; copy topics with millrace link create");
+        // the files of Kafka's brokers alone would give a cluster with one voter
+        if (name.equals(ServerSettings.PROCESS_ROLES.name()))
+            return Setting.omitted(
+                    entry, Outcome.LEFT_OUT, "a node has both roles; for dedicated controllers see docs/operating.md");
         return switch (SettingRegistry.findForServer(name)) {
             case SettingRegistry.Known(var key) -> convertKnown(entry, key);
             case SettingRegistry.Accepted _ when ValueReferences.isProviderSetting(name) -> Setting.taken(entry);

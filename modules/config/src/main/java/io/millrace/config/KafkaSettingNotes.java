@@ -33,7 +33,6 @@ final class KafkaSettingNotes {
             entry("num.recovery.threads.per.data.dir", TUNED),
             entry("num.replica.fetchers", TUNED),
             entry("offsets.topic.replication.factor", REPLICATION),
-            entry("process.roles", "every node is both broker and controller"),
             entry("sasl.kerberos.kinit.cmd", NO_TICKET),
             entry("sasl.kerberos.min.time.before.relogin", NO_TICKET),
             entry("sasl.kerberos.ticket.renew.jitter", NO_TICKET),

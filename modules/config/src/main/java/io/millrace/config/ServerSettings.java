@@ -27,6 +27,15 @@ public final class ServerSettings {
             .doc("The rack or availability zone of this node, as reported to clients. If it is not set, the"
                     + " node keeps its previous rack.");
 
+    public static final ConfigKey<List<String>> PROCESS_ROLES = ConfigKey.ofUncheckedList("process.roles")
+            .doc("The roles of a new node: `broker` holds replicas, `controller` may vote on the metadata. Both"
+                    + " if it is not set. Later starts keep the roles; see process.roles.change.")
+            .differsFromKafka("it is optional, and other values are ignored with a warning");
+
+    /// Not a Kafka setting.
+    public static final ConfigKey<Boolean> CHANGE_ROLES = ConfigKey.ofBoolean("process.roles.change", false)
+            .doc("Whether process.roles also changes the roles of a node that has been started before.");
+
     public static final ConfigKey<List<String>> LOG_DIRS = ConfigKey.ofList("log.dirs", "")
             .doc("The log directories, one for each disk. The first is the data directory: it also has the"
                     + " identity and the metadata of the node. If not set, log.dir is used.");
@@ -339,6 +348,8 @@ public final class ServerSettings {
                             NODE_ID,
                             BROKER_ID,
                             BROKER_RACK,
+                            PROCESS_ROLES,
+                            CHANGE_ROLES,
                             LOG_DIRS,
                             LOG_DIR,
                             RESERVE_BYTES,

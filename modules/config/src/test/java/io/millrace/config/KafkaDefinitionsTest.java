@@ -134,6 +134,7 @@ class KafkaDefinitionsTest {
                         "log.dir.reserve.bytes",
                         "log.durability",
                         "log.record.validation",
+                        "process.roles.change",
                         "producer.id.eviction.idle.ms",
                         "log.remote.storage.enable",
                         "log.scrub.bytes.per.second",

@@ -250,7 +250,7 @@ final class NodeStartup {
                                 endpoints,
                                 logDirectories.hasLostNothing())
                         .withPageCacheDefault(local.files().isPageCacheDefault()),
-                config.hasRack(),
+                config,
                 logDirectories::status,
                 quorum,
                 loops.control(),

@@ -7,10 +7,10 @@ import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.UnregisterNode;
 import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.VoterContacts;
+import io.millrace.metadata.controller.VoterSelection;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Node;
-import io.millrace.metadata.placement.NodeSettings;
 import io.millrace.model.Clock;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
@@ -307,19 +307,19 @@ public final class QuorumPeers {
         return controllerLocator.controllerId();
     }
 
-    /// Handles a heartbeat of this node. A controller that cannot write to its disk, or that an operator empties,
+    /// Handles a heartbeat of this node. A controller that cannot write to its disk, or that is to stop voting,
     /// hands over to another voter.
     private HeartbeatResponse onLocalHeartbeat(HeartbeatRequest request) {
         absences.onRunning();
         var logDir = request.logDir();
         boolean canWrite = logDir == null || logDir.isWritable() || logDir.state() == LogDirStatus.State.FULL;
         var image = metadataCache.newest();
-        boolean isEmptied = NodeSettings.of(image, context.nodeId()).isEmptied();
-        if (livenessMonitor != null && (!canWrite || isEmptied)) {
+        boolean mayVote = VoterSelection.isCandidate(image, context.nodeId());
+        if (livenessMonitor != null && (!canWrite || !mayVote)) {
             if (!canWrite) livenessMonitor.onOwnDiskStalled();
             var candidates = image.nodes().stream()
                     .filter(node -> node.isActive() && node.id() != context.nodeId())
-                    .filter(node -> !NodeSettings.of(image, node.id()).isEmptied())
+                    .filter(node -> VoterSelection.isCandidate(image, node.id()))
                     .map(Node::id)
                     .toList();
             localVoter.handOver(candidates);

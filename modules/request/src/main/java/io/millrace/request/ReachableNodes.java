@@ -26,9 +26,19 @@ public final class ReachableNodes {
         this.shard = shard;
     }
 
+    /// The brokers.
     public static ReachableNodes of(RequestContext context) {
+        return among(context.image().brokers(), context);
+    }
+
+    /// The dedicated controllers too, for administration.
+    public static ReachableNodes withControllers(RequestContext context) {
+        return among(context.image().nodes(), context);
+    }
+
+    private static ReachableNodes among(Collection<Node> nodes, RequestContext context) {
         var reachable = new ReachableNodes(context.shard());
-        for (var node : context.image().nodes()) {
+        for (var node : nodes) {
             if (node.isFenced() || context.shard().isLost(node.id())) continue;
             ClientEndpoint.of(context, node)
                     .ifPresent(endpoint -> reachable.nodesById.put(node.id(), new ReachableNode(node, endpoint)));

@@ -87,6 +87,12 @@ public enum PrivateTag {
     /// A request about links, or its answer (`LinkCodec`).
     LINK(20_020),
 
+    // Metadata, DescribeCluster
+    /// Asks for dedicated controllers among the brokers of the response.
+    WITH_CONTROLLERS(20_070),
+    /// The role of a node in such a response of DescribeCluster, as text; missing if the node has both roles.
+    ONLY_ROLE(20_071),
+
     // DescribeCluster
     CLIENTS(20_040),
     CONDITIONS(20_041),

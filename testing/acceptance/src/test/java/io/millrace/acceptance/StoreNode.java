@@ -55,8 +55,9 @@ final class StoreNode implements AutoCloseable {
         return this;
     }
 
-    /// Kills the process, and starts it with the same command.
-    void restart() {
+    /// Kills the process, and starts it with the same command and more options.
+    void restart(String... options) {
+        command.addAll(List.of(options));
         process.kill9();
         process = spawn();
     }

@@ -1,5 +1,8 @@
 package io.millrace.broker.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.millrace.model.NodeRoles;
 import io.millrace.model.Promise;
 import io.millrace.model.access.Operation;
 import io.millrace.request.ApiHandler;
@@ -34,16 +37,21 @@ public final class DescribeClusterHandler
                     .setErrorMessage(code.message()));
         }
         var brokers = new DescribeClusterBrokerCollection();
-        for (var node : context.image().nodes()) {
+        boolean withControllers = PrivateTag.WITH_CONTROLLERS.isIn(request);
+        for (var node :
+                withControllers ? context.image().nodes() : context.image().brokers()) {
             if (node.isFenced() && !request.includeFencedBrokers()) continue;
             var endpoint = ClientEndpoint.of(context, node);
             if (endpoint.isEmpty()) continue;
-            brokers.add(new DescribeClusterBroker()
+            var broker = new DescribeClusterBroker()
                     .setBrokerId(node.id())
                     .setHost(endpoint.get().host())
                     .setPort(endpoint.get().port())
                     .setRack(node.rack().isEmpty() ? null : node.rack())
-                    .setIsFenced(node.isFenced()));
+                    .setIsFenced(node.isFenced());
+            if (withControllers && node.roles() != NodeRoles.COMBINED)
+                PrivateTag.ONLY_ROLE.add(node.roles().toString().getBytes(UTF_8), broker);
+            brokers.add(broker);
         }
         boolean mayDelete =
                 PrivateTag.CLUSTER_DELETE.isIn(request) && context.access().allowsInCluster(Operation.DELETE);

@@ -6,6 +6,7 @@ import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ReachableNodes;
 import io.millrace.request.RequestContext;
+import io.millrace.wire.PrivateTag;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -35,7 +36,9 @@ final class MetadataResponseBuilder {
     MetadataResponseBuilder(RequestContext context, MetadataRequestData request) {
         this.context = context;
         this.request = request;
-        this.reachableNodes = ReachableNodes.of(context);
+        this.reachableNodes = PrivateTag.WITH_CONTROLLERS.isIn(request)
+                ? ReachableNodes.withControllers(context)
+                : ReachableNodes.of(context);
     }
 
     /// All topics.

@@ -31,14 +31,14 @@ public final class VoterHandlers {
                         .formatted(request.voterId())));
     }
 
-    /// Every node is registered once, as broker and controller. So it cannot stop being only one of them.
+    /// Every node is registered once, with all its roles.
     public static Promise<UnregisterControllerResponseData> unregister(
             RequestContext context, UnregisterControllerRequestData request) {
         int id = request.controllerId();
         boolean exists = context.image().node(id).isPresent();
         var code = exists ? Errors.INVALID_REQUEST : Errors.CONTROLLER_ID_NOT_REGISTERED;
         var message = exists
-                ? "Node %d is both broker and controller. 'millrace node remove %d' removes it.".formatted(id, id)
+                ? "Node %d can only be removed as a whole. 'millrace node remove %d' removes it.".formatted(id, id)
                 : "The cluster has no node %d.".formatted(id);
         return Promise.completed(new UnregisterControllerResponseData()
                 .setErrorCode(context.countError(code).code())

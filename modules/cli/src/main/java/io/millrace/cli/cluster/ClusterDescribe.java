@@ -25,7 +25,7 @@ import picocli.CommandLine.Command;
             "The controller is the leader of the metadata quorum. See also: cluster quorum, node list --help.",
             "JSON: {\"id\",\"controller\",\"voters\":[],",
             "  \"nodes\":[{\"id\",\"host\",\"port\",\"rack\",\"state\",\"fenced\",\"leads\",\"holds\",\"problem\",",
-            "    \"cordoned\",\"movesTo\"}],",
+            "    \"cordoned\",\"movesTo\",\"roles\":[]}],",
             "  \"topics\",\"partitions\",\"offline\",\"underReplicated\",\"features\":{}}"
         })
 final class ClusterDescribe extends AdminCommand {

@@ -96,7 +96,7 @@ final class NodeEmptying {
 
     private boolean isAnotherNodeUnavailable() throws Exception {
         return NodeStatus.all(command.kafka()).stream()
-                .filter(other -> other.id() != node.id())
+                .filter(other -> other.id() != node.id() && other.roles().isBroker())
                 .anyMatch(other -> !other.takesReplicas() || other.state() == NodeState.DRAINED);
     }
 

@@ -21,10 +21,12 @@ import picocli.CommandLine.Command;
             "  failed). A second word says: cordoned (it gets no new replicas), or emptying (all its replicas move"
                     + " away).",
             "VERSION, COMMIT: the build that the node runs; '0.2 or older' for releases that do not report it.",
+            "ROLES: broker, controller, or both; only if some node has a single role.",
             "PROBLEM: which disk, and why; only if there is a problem.",
             "JSON:"
                     + " {\"nodes\":[{\"id\",\"host\",\"port\",\"rack\",\"state\",\"fenced\",\"leads\",\"holds\",\"problem\",",
-            "  \"cordoned\",\"movesTo\",\"version\",\"commit\",\"logDirs\":[{\"path\",\"totalBytes\",\"usableBytes\",\"problem\"}]}]}"
+            "  \"cordoned\",\"movesTo\",\"version\",\"commit\",\"logDirs\":[{\"path\",\"totalBytes\",\"usableBytes\",\"problem\"}],",
+            "  \"roles\":[]}]}"
         })
 final class NodeList extends AdminCommand {
 

@@ -43,7 +43,14 @@ final class NodeReplace extends AdminCommand {
         var nodes = NodeStatus.all(kafka());
         var node = NodeStatus.find(nodes, old);
         var target = NodeStatus.find(nodes, successor);
-        if (target.state() != NodeState.UP || !target.takesReplicas())
+        if (node.roles().isBroker()
+                ? !target.roles().isBroker()
+                : !target.roles().isController())
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "node %d cannot replace node %d: it is only a %s".formatted(successor, old, target.roles()),
+                    "see: millrace node list");
+        if (target.state() != NodeState.UP || (node.roles().isBroker() && !target.takesReplicas()))
             throw new CommandException(
                     ExitCode.FAILED,
                     "node %d cannot take replicas: it is %s".formatted(successor, target.describeState()),

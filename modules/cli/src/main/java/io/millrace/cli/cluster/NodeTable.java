@@ -4,6 +4,7 @@ import io.millrace.cli.command.Table;
 import io.millrace.client.cluster.NodeState;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
+import io.millrace.model.NodeRoles;
 import io.millrace.wire.LogDirStatusField;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +25,8 @@ record NodeTable(List<NodeStatus> nodes, List<MetadataResponsePartition> partiti
                 nodes.stream().anyMatch(node -> !node.diskProblems().isEmpty());
         var columns = new ArrayList<>(
                 List.of("NODE", "HOST", "PORT", "RACK", "STATE", "LEADS", "HOLDS", "VERSION", "COMMIT"));
+        boolean hasRoles = nodes.stream().anyMatch(node -> node.roles() != NodeRoles.COMBINED);
+        if (hasRoles) columns.add("ROLES");
         if (hasProblems) columns.add("PROBLEM");
         var table = new Table(columns.toArray(String[]::new));
         for (var node : nodes) {
@@ -40,6 +43,7 @@ record NodeTable(List<NodeStatus> nodes, List<MetadataResponsePartition> partiti
                     node.leads(partitions),
                     node.holds(partitions));
             Collections.addAll(cells, node.version(), node.commit());
+            if (hasRoles) cells.add(node.roles().toString());
             if (hasProblems) cells.add(problem(node));
             table.addRow(cells.toArray());
         }
@@ -53,20 +57,36 @@ record NodeTable(List<NodeStatus> nodes, List<MetadataResponsePartition> partiti
     private Map<String, @Nullable Object> toJson(NodeStatus node) {
         var broker = node.node();
         return Json.object(
-                "id", node.id(),
-                "host", broker.host(),
-                "port", broker.port(),
-                "rack", broker.rack(),
-                "state", node.state().format(),
-                "fenced", node.state() == NodeState.FENCED,
-                "leads", node.leads(partitions),
-                "holds", node.holds(partitions),
-                "version", node.version(),
-                "commit", node.commit(),
-                "cordoned", node.isCordoned().orElse(false),
-                "movesTo", node.movesTo().isEmpty() ? null : node.movesTo(),
-                "problem", problem(node),
-                "logDirs", node.disks().stream().map(this::toJson).toList());
+                "id",
+                node.id(),
+                "host",
+                broker.host(),
+                "port",
+                broker.port(),
+                "rack",
+                broker.rack(),
+                "state",
+                node.state().format(),
+                "fenced",
+                node.state() == NodeState.FENCED,
+                "leads",
+                node.leads(partitions),
+                "holds",
+                node.holds(partitions),
+                "version",
+                node.version(),
+                "commit",
+                node.commit(),
+                "cordoned",
+                node.isCordoned().orElse(false),
+                "movesTo",
+                node.movesTo().isEmpty() ? null : node.movesTo(),
+                "problem",
+                problem(node),
+                "logDirs",
+                node.disks().stream().map(this::toJson).toList(),
+                "roles",
+                node.roles().names());
     }
 
     private Map<String, @Nullable Object> toJson(DescribeLogDirsResult logDir) {

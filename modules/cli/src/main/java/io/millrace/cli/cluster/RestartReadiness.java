@@ -60,8 +60,9 @@ record RestartReadiness(
 
     /// Nodes become voters a moment after they have joined. Until then, the loss of one node can stop the quorum.
     static int missingVoters(List<NodeStatus> nodes, int voters) {
-        int candidates =
-                (int) nodes.stream().filter(node -> node.movesTo().isEmpty()).count();
+        int candidates = (int) nodes.stream()
+                .filter(node -> node.roles().isController() && node.movesTo().isEmpty())
+                .count();
         return Math.max(0, VoterCount.forNodes(candidates) - voters);
     }
 

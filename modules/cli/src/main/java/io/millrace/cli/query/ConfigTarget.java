@@ -48,7 +48,7 @@ public final class ConfigTarget {
         var id = String.valueOf(broker);
         if (id.equals(ALL_BROKERS)) return new ConfigResource(ConfigResource.Type.BROKER, "");
         // A request for an unknown broker would run into the timeout.
-        var ids = NodeRequests.unfencedNodes(ClusterAdmin.kafka(admin)).stream()
+        var ids = NodeRequests.unfencedWithControllers(ClusterAdmin.kafka(admin)).stream()
                 .map(String::valueOf)
                 .toList();
         if (!ids.contains(id)) {

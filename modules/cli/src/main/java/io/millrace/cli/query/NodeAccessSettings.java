@@ -18,7 +18,7 @@ public final class NodeAccessSettings {
     public static SortedMap<Integer, ConfigValues> read(RequestSender kafka) throws Exception {
         var names = AccessSettings.ALL.stream().map(ConfigKey::name).toList();
         var byNode = new TreeMap<Integer, ConfigValues>();
-        for (int node : NodeRequests.unfencedNodes(kafka)) {
+        for (int node : NodeRequests.unfencedWithControllers(kafka)) {
             var texts = Setting.values(Setting.require(kafka, ConfigTarget.node(node)));
             texts.keySet().retainAll(names);
             byNode.put(node, ConfigValues.of(texts));

@@ -8,6 +8,7 @@ import io.millrace.client.UnansweredException;
 import io.millrace.metadata.activity.ClientCodec;
 import io.millrace.model.activity.ClientQuery;
 import io.millrace.wire.ActivityField;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -35,7 +36,8 @@ public final class NodeSurvey {
 
     public NodeSurvey(RequestSender kafka) throws IOException, InterruptedException {
         this.kafka = kafka;
-        var metadata = kafka.send(Call.of(new MetadataRequestData().setTopics(List.of())), TIMEOUT);
+        var request = PrivateTag.WITH_CONTROLLERS.add(new MetadataRequestData().setTopics(List.of()));
+        var metadata = kafka.send(Call.of(request), TIMEOUT);
         nodes = metadata.brokers().stream()
                 .map(broker -> broker.nodeId())
                 .sorted()

@@ -61,6 +61,13 @@ public record ClusterProblem(Kind kind, String summary, String detail, String ne
                             "the cluster has no controller: topics and settings cannot be changed",
                             "a voter becomes the controller within seconds; if none does, start those that are down; if most are"
                                     + " lost for good, on the machine of a node that runs: millrace cluster recover --dry-run"));
+        if (!cluster.nodes().isEmpty()
+                && cluster.nodes().stream().noneMatch(node -> node.roles().isBroker()))
+            problems.add(new ClusterProblem(
+                    Kind.NODE,
+                    "there is no broker",
+                    "the cluster has only controllers, so it cannot have topics",
+                    "let a broker join: millrace cluster invite"));
         addOffline(cluster, problems);
         for (var node : cluster.nodes()) addNode(node, problems);
         addUnderReplicated(cluster, problems); // usually because of the nodes

@@ -22,7 +22,9 @@ public final class NodeChanges {
     /// Moves the leadership of all partitions to the other `nodes`, and keeps it there.
     public static Plan drain(NodeStatus node, List<NodeStatus> nodes) throws ClientException {
         requireUp(node);
-        if (nodes.stream().noneMatch(other -> other.id() != node.id() && other.state() == NodeState.UP))
+        if (nodes.stream()
+                .noneMatch(
+                        other -> other.id() != node.id() && other.roles().isBroker() && other.state() == NodeState.UP))
             throw conflict("no other node is up to take over from node " + node.id());
         return set(node, MAY_LEAD, "false");
     }

@@ -8,9 +8,11 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
 import io.millrace.config.ServerSettings;
 import io.millrace.model.LogDirStatus;
+import io.millrace.model.NodeRoles;
 import io.millrace.wire.BuildInfo;
 import io.millrace.wire.BuildInfoField;
 import io.millrace.wire.LogDirStatusField;
+import io.millrace.wire.PrivateTag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +59,7 @@ public record NodeStatus(
 
     private static DescribeClusterBrokerCollection registered(RequestSender kafka)
             throws IOException, InterruptedException {
-        var request = new DescribeClusterRequestData();
+        var request = PrivateTag.WITH_CONTROLLERS.add(new DescribeClusterRequestData());
         try {
             return kafka.send(Call.of(request.setIncludeFencedBrokers(true)), TIMEOUT)
                     .brokers();
@@ -93,6 +95,14 @@ public record NodeStatus(
         return node.brokerId();
     }
 
+    /// Both roles for Kafka's brokers, which do not report theirs.
+    public NodeRoles roles() {
+        return PrivateTag.ONLY_ROLE
+                .findText(node)
+                .flatMap(name -> NodeRoles.of(List.of(name)))
+                .orElse(NodeRoles.COMBINED);
+    }
+
     /// What is wrong with its disks; empty if nothing is, or if that is not known.
     public List<String> diskProblems() {
         return disks.stream()
@@ -123,7 +133,8 @@ public record NodeStatus(
 
     /// Whether it gets new replicas now.
     public boolean takesReplicas() {
-        return state != NodeState.FENCED
+        return roles().isBroker()
+                && state != NodeState.FENCED
                 && !isCordoned().orElse(false)
                 && movesTo().isEmpty();
     }

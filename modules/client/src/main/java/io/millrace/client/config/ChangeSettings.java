@@ -81,7 +81,7 @@ public record ChangeSettings(ConfigResource.Type kind, String name, Map<String, 
         // a node changes its own settings, unless it is down
         boolean isRunningNode = kind == ConfigResource.Type.BROKER
                 && !name.isEmpty()
-                && NodeRequests.unfencedNodes(kafka).contains(Integer.valueOf(name));
+                && NodeRequests.unfencedWithControllers(kafka).contains(Integer.valueOf(name));
         var response = isRunningNode
                 ? kafka.send(Integer.parseInt(name), Call.of(request), kafka.timeout())
                 : kafka.send(Call.of(request));

@@ -40,7 +40,7 @@ public final class StorageRequests {
     public StorageStatus status() throws IOException, InterruptedException {
         var nodes = new ArrayList<StorageAnswer.NodeStatus>();
         var silent = new ArrayList<Integer>();
-        for (int node : NodeRequests.unfencedNodes(kafka)) {
+        for (int node : NodeRequests.unfencedWithControllers(kafka)) {
             try {
                 ask(node, new StorageQuery.Status(), STATUS_TIMEOUT)
                         .ifPresentOrElse(

@@ -19,6 +19,7 @@ export async function show(container, {signal, fail}) {
       {name: 'State', sort: node => node.state, cell: node => [
         h('span', {class: GOOD.includes(node.state) ? 'badge good' : node.state === 'drained' ? 'badge warn' : 'badge bad'},
           node.state === 'fenced' ? 'down (fenced)' : node.state),
+        node.roles.length === 1 && h('span', {class: 'badge'}, `${node.roles[0]} only`),
         node.cordoned && h('span', {class: 'badge warn'}, 'cordoned'),
         node.moves_to && h('span', {class: 'badge warn'}, 'is emptied')]},
       {name: 'Address', wide: true, sort: node => node.host, cell: node => `${node.host}:${node.port}`},

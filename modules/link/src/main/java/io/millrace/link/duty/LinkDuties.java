@@ -63,9 +63,9 @@ public final class LinkDuties {
         this.sources = sources;
     }
 
-    /// The active node with the highest hash for the link, so that few links move when a node comes or goes.
+    /// The active broker with the highest hash for the link, so that few links move when a node comes or goes.
     static Optional<Integer> responsibleNode(ClusterImage image, Link link) {
-        return image.nodes().stream()
+        return image.brokers().stream()
                 .filter(Node::isActive)
                 .map(Node::id)
                 .max(Comparator.comparingLong(

@@ -27,7 +27,7 @@ final class PlannedCluster {
 
     PlannedCluster(BalanceInput input) {
         this.input = input;
-        var byId = input.image().nodes().stream()
+        var byId = input.image().brokers().stream()
                 .sorted(Comparator.comparingInt(Node::id))
                 .toList();
         for (var node : byId)

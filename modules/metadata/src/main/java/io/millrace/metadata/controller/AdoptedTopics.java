@@ -194,10 +194,9 @@ public final class AdoptedTopics {
 
     /// As after a restore, the balancer adds the other replicas.
     private PartitionState onOneNode(PartitionState inBackup) {
-        int node = image.nodes().stream()
-                .filter(Node::isActive)
-                .mapToInt(Node::id)
-                .min()
+        int node = image.brokers().stream()
+                .min(Comparator.comparing((Node broker) -> !broker.isActive()).thenComparingInt(Node::id))
+                .map(Node::id)
                 .orElseGet(() -> image.properties().voters().getFirst());
         return RestoredMetadata.onOneNode(inBackup, node);
     }

@@ -57,10 +57,10 @@ import java.nio.ByteBuffer;
 /// communicate, so the layout of a version never changes: a new field needs a new version. Commands without a
 /// value in the new field are sent in the old version, which controllers of older releases read.
 ///
-/// Version 2 has [RegisterNode#isPageCacheDefault].
+/// Version 2 has [RegisterNode#isPageCacheDefault], and version 3 [RegisterNode#roles].
 public final class ControllerCommandCodec {
 
-    private static final VersionedMessage ENVELOPE = new VersionedMessage("a command to the controller", 2);
+    private static final VersionedMessage ENVELOPE = new VersionedMessage("a command to the controller", 3);
 
     private ControllerCommandCodec() {}
 
@@ -68,7 +68,12 @@ public final class ControllerCommandCodec {
     public static byte[] encode(ControllerCommand command) {
         var body = new FieldWriter();
         int type = write(command, body);
-        return ENVELOPE.encode(type, needsVersion2(command) ? 2 : 1, body);
+        return ENVELOPE.encode(type, version(command), body);
+    }
+
+    private static int version(ControllerCommand command) {
+        if (command instanceof RegisterNode register && register.roles() != null) return 3;
+        return needsVersion2(command) ? 2 : 1;
     }
 
     /// Decodes a command from all of `bytes`, from position to limit.
@@ -125,7 +130,8 @@ public final class ControllerCommandCodec {
                 out.list(register.endpoints(), endpoint -> ValueCodecs.write(endpoint, out));
                 out.flag(register.hasLostNothing());
                 out.uuid(register.previousIncarnation());
-                if (needsVersion2(register)) out.flag(true);
+                if (version(register) >= 2) out.flag(register.isPageCacheDefault());
+                if (register.roles() != null) ValueCodecs.write(register.roles(), out);
                 yield 3;
             }
             case ActivateNode(int id, var incarnation) -> {
@@ -410,8 +416,9 @@ public final class ControllerCommandCodec {
         boolean hasLostNothing = in.flag();
         var previous = in.uuid();
         boolean isPageCacheDefault = !in.isAtEnd() && in.flag(); // version 1 ends here
+        var roles = in.isAtEnd() ? null : ValueCodecs.roles(in);
         return new RegisterNode(
-                id, incarnation, directoryId, rack, endpoints, hasLostNothing, isPageCacheDefault, previous);
+                id, incarnation, directoryId, rack, endpoints, hasLostNothing, isPageCacheDefault, previous, roles);
     }
 
     private static void writeCreation(CreateTopics create, FieldWriter out) {

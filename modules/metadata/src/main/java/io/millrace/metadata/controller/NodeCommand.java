@@ -3,8 +3,10 @@ package io.millrace.metadata.controller;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Node;
+import io.millrace.model.NodeRoles;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// A request to the controller that concerns a node: its registration, and whether it serves.
 public sealed interface NodeCommand extends ControllerCommand {
@@ -25,6 +27,7 @@ public sealed interface NodeCommand extends ControllerCommand {
     /// @param previousIncarnation the previous incarnation that this one knows of; `Uuid.ZERO_UUID` for none. The
     ///                            command is rejected if another one is registered, because requests of a dead
     ///                            process may arrive after those of its successor
+    /// @param roles               the roles to take unless [RoleRules] finds an obstacle; null to keep the roles
     record RegisterNode(
             int id,
             Uuid incarnation,
@@ -33,7 +36,8 @@ public sealed interface NodeCommand extends ControllerCommand {
             List<Endpoint> endpoints,
             boolean hasLostNothing,
             boolean isPageCacheDefault,
-            Uuid previousIncarnation)
+            Uuid previousIncarnation,
+            @Nullable NodeRoles roles)
             implements NodeCommand {
 
         public RegisterNode {
@@ -49,13 +53,21 @@ public sealed interface NodeCommand extends ControllerCommand {
                 String rack,
                 List<Endpoint> endpoints,
                 boolean hasLostNothing) {
-            this(id, incarnation, directoryId, rack, endpoints, hasLostNothing, false, Uuid.ZERO_UUID);
+            this(id, incarnation, directoryId, rack, endpoints, hasLostNothing, false, Uuid.ZERO_UUID, null);
         }
 
         /// A copy from a process that was started with this default for the durability of topics.
         public RegisterNode withPageCacheDefault(boolean isPageCache) {
             return new RegisterNode(
-                    id, incarnation, directoryId, rack, endpoints, hasLostNothing, isPageCache, previousIncarnation);
+                    id,
+                    incarnation,
+                    directoryId,
+                    rack,
+                    endpoints,
+                    hasLostNothing,
+                    isPageCache,
+                    previousIncarnation,
+                    roles);
         }
 
         /// A copy with the rack that the node has in `image`, for a process that was started without one.
@@ -69,14 +81,29 @@ public sealed interface NodeCommand extends ControllerCommand {
                     endpoints,
                     hasLostNothing,
                     isPageCacheDefault,
-                    previousIncarnation);
+                    previousIncarnation,
+                    roles);
         }
 
         /// A copy that replaces the incarnation registered in `image`.
         public RegisterNode replacingNodeIn(ClusterImage image) {
             var previous = image.node(id).map(Node::incarnation).orElse(Uuid.ZERO_UUID);
             return new RegisterNode(
-                    id, incarnation, directoryId, rack, endpoints, hasLostNothing, isPageCacheDefault, previous);
+                    id, incarnation, directoryId, rack, endpoints, hasLostNothing, isPageCacheDefault, previous, roles);
+        }
+
+        /// A copy that asks for these roles. Only for a cluster whose feature level has roles.
+        public RegisterNode withRoles(NodeRoles wanted) {
+            return new RegisterNode(
+                    id,
+                    incarnation,
+                    directoryId,
+                    rack,
+                    endpoints,
+                    hasLostNothing,
+                    isPageCacheDefault,
+                    previousIncarnation,
+                    wanted);
         }
     }
 

@@ -75,7 +75,7 @@ final class NodeRules {
         if (previous != null && !previous.isFenced() && diskLost)
             return ControllerResult.responseOnly(duplicateIdError(id));
 
-        var node = node(command, previous, NodeState.FENCED);
+        var node = node(command, previous, NodeState.FENCED).withRoles(RoleRules.decide(image, command));
         Rule restart = (isrRules, topic, state) -> {
             if (diskLost) return isrRules.withLostReplica(topic, state, id);
             boolean maybeLostRecords = !command.hasLostNothing() && acknowledgesBeforeFsync(image, topic, command);
@@ -109,7 +109,7 @@ final class NodeRules {
     }
 
     private static ControllerResult updateRegistration(Node before, RegisterNode command) {
-        var node = node(command, before, before.state());
+        var node = node(command, before, before.state()).withRoles(before.roles());
         if (node.equals(before)) return ControllerResult.responseOnly(new Done());
         return new ControllerResult(List.of(new NodeRegistered(node)), new Done());
     }
@@ -153,7 +153,7 @@ final class NodeRules {
         if (error != null) return ControllerResult.responseOnly(error);
         var node = image.node(id).orElseThrow();
         if (node.isFenced()) return ControllerResult.responseOnly(new ShutdownProgress(0));
-        boolean isLastActive = image.nodes().stream().noneMatch(other -> other.isActive() && other.id() != id);
+        boolean isLastActive = image.brokers().stream().noneMatch(other -> other.isActive() && other.id() != id);
         if (isLastActive && !command.isStopping())
             return ControllerResult.responseOnly(new ShutdownProgress(countLedPartitions(id, image)));
         var result = changeNode(

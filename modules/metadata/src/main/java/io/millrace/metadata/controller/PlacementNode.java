@@ -24,9 +24,9 @@ final class PlacementNode implements ReplicaCandidate {
         this.takesReplicas = NodeSettings.of(image, node.id()).takesReplicas();
     }
 
-    /// All nodes in the order of their ids, without replicas.
+    /// All brokers in the order of their ids, without replicas.
     static List<PlacementNode> allOf(ClusterImage image) {
-        return image.nodes().stream()
+        return image.brokers().stream()
                 .sorted(Comparator.comparingInt(Node::id))
                 .map(node -> new PlacementNode(image, node))
                 .toList();

@@ -147,6 +147,8 @@ final class ReplicaPlacement {
         for (int id : replicas.stream().sorted().toList()) {
             if (image.node(id).isEmpty())
                 return "The manual partition assignment includes broker " + id + ", but no such broker is registered.";
+            if (!image.node(id).orElseThrow().roles().isBroker())
+                return "The manual partition assignment includes node " + id + ", but it is only a controller.";
             var settings = NodeSettings.of(image, id);
             if (!current.contains(id) && settings.isCordoned())
                 return "The manual partition assignment includes broker " + id

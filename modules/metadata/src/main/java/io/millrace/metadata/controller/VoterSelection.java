@@ -17,19 +17,20 @@ import java.util.function.Predicate;
 public final class VoterSelection {
 
     /// The fewest voters of which one may fail.
-    private static final int MIN_REDUNDANT_VOTERS = 3;
+    static final int MIN_REDUNDANT_VOTERS = 3;
 
     private VoterSelection() {}
 
     /// The target voters, sorted. Current voters stay while they are registered and not too many. New ones are
     /// active nodes, preferably from other racks. Nodes that are being emptied leave, except the leader: it first
     /// has to hand over to another voter. An emptied voter also stays while the nodes that could replace it are
-    /// down, if the metadata would otherwise depend on one disk.
+    /// down, if the metadata would otherwise depend on one disk. A voter that has become a broker leaves in the
+    /// same way. Dedicated controllers are chosen before combined nodes.
     ///
     /// @param current the current voters
     /// @param leader  the leader of the metadata log; always in the result
     public static List<Integer> select(ClusterImage image, List<Integer> current, int leader) {
-        if (NodeSettings.of(image, leader).isEmptied()) return withSuccessor(image, current, leader);
+        if (!isCandidate(image, leader)) return withSuccessor(image, current, leader);
         int targetCount = VoterCount.forNodes((int) image.nodes().stream()
                 .filter(node -> isCandidate(image, node.id()))
                 .count());
@@ -60,8 +61,10 @@ public final class VoterSelection {
                 .toList();
     }
 
-    private static boolean isCandidate(ClusterImage image, int node) {
-        return !NodeSettings.of(image, node).isEmptied();
+    /// Whether a node may become or remain a voter. The first node leads before it is registered.
+    public static boolean isCandidate(ClusterImage image, int node) {
+        return image.node(node).map(known -> known.roles().isController()).orElse(true)
+                && !NodeSettings.of(image, node).isEmptied();
     }
 
     /// The current voters if one of them can take over from the leader, else the leader and another node.
@@ -81,7 +84,8 @@ public final class VoterSelection {
         for (int id : voters) image.node(id).ifPresent(node -> racks.add(node.rack()));
         return image.nodes().stream()
                 .filter(node -> node.isActive() && !voters.contains(node.id()) && isCandidate(image, node.id()))
-                .min(Comparator.comparing((Node node) -> racks.contains(node.rack()))
+                .min(Comparator.comparing((Node node) -> node.roles().isBroker())
+                        .thenComparing(node -> racks.contains(node.rack()))
                         .thenComparingInt(Node::id));
     }
 }

@@ -257,6 +257,11 @@ public final class ClusterImage {
         return nodes.values();
     }
 
+    /// The nodes that may hold replicas: all but the dedicated controllers.
+    public List<Node> brokers() {
+        return nodes().stream().filter(node -> node.roles().isBroker()).toList();
+    }
+
     /// The settings of a resource itself, as text by name; without inherited values and defaults.
     public Map<String, String> config(ConfigResource resource) {
         return configs.getOrDefault(resource, Map.of());

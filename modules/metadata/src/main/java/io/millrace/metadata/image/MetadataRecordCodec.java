@@ -35,6 +35,7 @@ import io.millrace.metadata.image.MetadataRecord.ViewCreated;
 import io.millrace.metadata.image.MetadataRecord.ViewCreatorSet;
 import io.millrace.metadata.image.MetadataRecord.ViewDeleted;
 import io.millrace.metadata.image.MetadataRecord.VotersChanged;
+import io.millrace.model.NodeRoles;
 import io.millrace.model.access.Client;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -54,6 +55,9 @@ public final class MetadataRecordCodec {
 
     /// The same with a [Verification] too.
     private static final int VERIFICATION_VERSION = 4;
+
+    /// The version of [NodeRegistered] for a node with only one role.
+    private static final int ROLES_VERSION = 3;
 
     private MetadataRecordCodec() {}
 
@@ -99,6 +103,7 @@ public final class MetadataRecordCodec {
         return switch (record) {
             case PartitionCreated created -> version(created.state());
             case PartitionChanged changed -> version(changed.state());
+            case NodeRegistered(var node) when node.roles() != NodeRoles.COMBINED -> ROLES_VERSION;
             default -> version(type);
         };
     }
@@ -136,6 +141,7 @@ public final class MetadataRecordCodec {
             }
             case NodeRegistered(var node) -> {
                 ValueCodecs.write(node, out);
+                if (node.roles() != NodeRoles.COMBINED) ValueCodecs.write(node.roles(), out);
                 yield 2;
             }
             case TopicCreated(var topic, var name) -> {
@@ -308,7 +314,16 @@ public final class MetadataRecordCodec {
 
     /// The newest version that this release reads.
     private static int lastVersion(int type) {
-        return type == 4 || type == 5 ? VERIFICATION_VERSION : version(type);
+        return switch (type) {
+            case 2 -> ROLES_VERSION;
+            case 4, 5 -> VERIFICATION_VERSION;
+            default -> version(type);
+        };
+    }
+
+    private static Node node(int version, FieldReader in) {
+        var node = ValueCodecs.node(in);
+        return version == ROLES_VERSION ? node.withRoles(ValueCodecs.roles(in)) : node;
     }
 
     private static PartitionState state(int version, FieldReader in) {
@@ -319,7 +334,7 @@ public final class MetadataRecordCodec {
     private static MetadataRecord readBody(int type, int version, FieldReader in) {
         return switch (type) {
             case 1 -> new ClusterCreated(in.text());
-            case 2 -> new NodeRegistered(ValueCodecs.node(in));
+            case 2 -> new NodeRegistered(node(version, in));
             case 3 -> new TopicCreated(in.uuid(), in.text());
             case 4 -> new PartitionCreated(in.uuid(), in.unsignedNumber(), state(version, in));
             case 5 -> new PartitionChanged(in.uuid(), in.unsignedNumber(), state(version, in));

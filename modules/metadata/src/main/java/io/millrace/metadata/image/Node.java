@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.model.NodeRoles;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -12,10 +13,23 @@ import org.apache.kafka.common.Uuid;
 ///                    lost its disk
 /// @param rack        empty if not set
 /// @param state       whether it is active, resigned or fenced
-public record Node(int id, Uuid incarnation, Uuid directoryId, String rack, List<Endpoint> endpoints, NodeState state) {
+/// @param roles       whether it is a broker, a controller, or both
+public record Node(
+        int id,
+        Uuid incarnation,
+        Uuid directoryId,
+        String rack,
+        List<Endpoint> endpoints,
+        NodeState state,
+        NodeRoles roles) {
 
     public Node {
         endpoints = List.copyOf(endpoints);
+    }
+
+    /// A node with both roles.
+    public Node(int id, Uuid incarnation, Uuid directoryId, String rack, List<Endpoint> endpoints, NodeState state) {
+        this(id, incarnation, directoryId, rack, endpoints, state, NodeRoles.COMBINED);
     }
 
     /// The broker epoch of this incarnation in Kafka's protocol. Never negative.
@@ -42,6 +56,10 @@ public record Node(int id, Uuid incarnation, Uuid directoryId, String rack, List
     }
 
     public Node withState(NodeState state) {
-        return new Node(id, incarnation, directoryId, rack, endpoints, state);
+        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles);
+    }
+
+    public Node withRoles(NodeRoles roles) {
+        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles);
     }
 }

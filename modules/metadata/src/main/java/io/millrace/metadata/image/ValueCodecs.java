@@ -1,5 +1,6 @@
 package io.millrace.metadata.image;
 
+import io.millrace.model.NodeRoles;
 import io.millrace.model.PartitionId;
 import io.millrace.model.filter.HeaderFilter;
 import java.util.List;
@@ -13,6 +14,9 @@ public final class ValueCodecs {
 
     /// Encoded by position; append new values at the end.
     private static final List<NodeState> NODE_STATES = List.of(NodeState.FENCED, NodeState.ACTIVE, NodeState.RESIGNED);
+
+    private static final List<NodeRoles> NODE_ROLES =
+            List.of(NodeRoles.COMBINED, NodeRoles.BROKER, NodeRoles.CONTROLLER);
 
     private ValueCodecs() {}
 
@@ -34,6 +38,14 @@ public final class ValueCodecs {
         out.text(node.rack());
         out.list(node.endpoints(), endpoint -> write(endpoint, out));
         out.choice(node.state(), NODE_STATES);
+    }
+
+    public static void write(NodeRoles roles, FieldWriter out) {
+        out.choice(roles, NODE_ROLES);
+    }
+
+    public static NodeRoles roles(FieldReader in) {
+        return in.choice(NODE_ROLES);
     }
 
     static Node node(FieldReader in) {

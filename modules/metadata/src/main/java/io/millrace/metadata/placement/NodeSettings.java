@@ -35,7 +35,7 @@ public record NodeSettings(boolean mayLead, boolean isCordoned, String movesTo) 
 
     /// The number of nodes that take new replicas, at least 1: no partition can have more copies.
     public static int countTakingReplicas(ClusterImage image) {
-        long count = image.nodes().stream()
+        long count = image.brokers().stream()
                 .filter(node -> of(image, node.id()).takesReplicas())
                 .count();
         return Math.max(1, (int) count);

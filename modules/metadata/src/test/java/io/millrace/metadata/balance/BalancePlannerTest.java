@@ -15,6 +15,14 @@ final class BalancePlannerTest {
     private static final long GIB = 1L << 30;
 
     @Test
+    void nothingMovesToAController() {
+        var brokers = TestLayout.withNodes(1, 2);
+        brokers.addController(3);
+        brokers.addTopic("orders", List.of(1, 2), List.of(2, 1));
+        assertEquals(List.of(), brokers.plan(10));
+    }
+
+    @Test
     void topicsGetTheCopiesThatTheDefaultAsksForWhenNodesJoin() {
         var layout = TestLayout.withNodes(1, 2, 3);
         layout.addTopic("orders", List.of(1));

@@ -11,6 +11,7 @@ import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.NodeState;
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.NodeRoles;
 import io.millrace.model.PartitionId;
 import io.millrace.model.balance.Move;
 import java.util.ArrayList;
@@ -46,6 +47,11 @@ final class TestLayout {
     }
 
     /// The node is down for a moment.
+    void addController(int id) {
+        apply(new NodeRegistered(
+                new Node(id, new Uuid(id, 1), new Uuid(id, 2), "", List.of(), NodeState.ACTIVE, NodeRoles.CONTROLLER)));
+    }
+
     void fence(int id) {
         setNode(id, image.node(id).orElseThrow().rack(), NodeState.FENCED);
     }

@@ -378,9 +378,9 @@ class ControllerCommandCodecTest {
     @Test
     void aNewerVersionIsRejected() {
         byte[] bytes = ControllerCommandCodec.encode(new HashImage());
-        bytes[1] = 3;
+        bytes[1] = 4;
         assertEquals(
-                "a command to the controller of type 11 has version 3; this release reads up to version 2",
+                "a command to the controller of type 11 has version 4; this release reads up to version 3",
                 assertThrows(UnreadableRecordException.class, () -> decodeCommand(bytes))
                         .getMessage());
         byte[] unknown = ControllerResponseCodec.encode(new Done());

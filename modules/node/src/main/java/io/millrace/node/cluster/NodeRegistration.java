@@ -18,6 +18,7 @@ import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import io.millrace.net.Loop;
 import io.millrace.node.startup.BlockingLoopCall;
+import io.millrace.node.startup.NodeConfig;
 import io.millrace.node.startup.StartupException;
 import io.millrace.quorum.Quorum;
 import java.time.Duration;
@@ -74,23 +75,24 @@ public final class NodeRegistration {
     /// Registers this process with its endpoints, and starts to send heartbeats. The leader epochs of the node's
     /// partitions are bumped. Waits for as long as the cluster has no controller.
     ///
-    /// @param hasRack whether this process was started with a rack; otherwise the node keeps the one it had
+    /// @param config  without a rack or roles there, the node keeps those that it had
     /// @param logDir  the current status of the log directory
     /// @param isReplaced whether a recovery has replaced `quorum`. Then nothing waits for it any more
     public static NodeRegistration register(
             RegisterNode node,
-            boolean hasRack,
+            NodeConfig config,
             Supplier<LogDirStatus> logDir,
             Quorum quorum,
             Loop loop,
             BooleanSupplier isReplaced)
             throws StartupException, InterruptedException {
         var registration = new NodeRegistration(quorum, loop, node, isReplaced);
-        registration.awaitController();
+        var roles = ConfiguredRoles.of(config.values());
+        registration.awaitController(roles);
         while (true) {
             var image = quorum.image();
-            var command = (hasRack ? node : node.keepingRackIn(image)).replacingNodeIn(image);
-            var response = registration.submit(command, COMMAND_TIMEOUT);
+            var command = (config.hasRack() ? node : node.keepingRackIn(image)).replacingNodeIn(image);
+            var response = registration.submit(roles.addTo(command, image), COMMAND_TIMEOUT);
             if (!(response instanceof Refused(var code, var message))) {
                 ReachabilityCheck.warnAboutClients(node.id(), node.endpoints(), image);
                 break;
@@ -106,11 +108,18 @@ public final class NodeRegistration {
             LOG.info(WAITING);
         }
         quorum.peers().startHeartbeats(node.incarnation(), logDir);
+        roles.explainDifference(quorum.image(), node.id()).ifPresent(LOG::warn);
+        if (quorum.image().brokers().isEmpty())
+            LOG.warn("the cluster has only controllers: clients need a broker; see `millrace cluster invite`");
         return registration;
     }
 
-    private void awaitController() throws InterruptedException {
-        for (int retries = 1; !quorum.peers().mayRegister() && !isReplaced.getAsBoolean(); retries++) {
+    private boolean mayRegister(ConfiguredRoles roles) {
+        return quorum.peers().mayRegister() && roles.canDecideWith(quorum.image());
+    }
+
+    private void awaitController(ConfiguredRoles roles) throws InterruptedException {
+        for (int retries = 1; !mayRegister(roles) && !isReplaced.getAsBoolean(); retries++) {
             if (retries % RETRIES_PER_MESSAGE == 0) LOG.info(WAITING);
             Thread.sleep(RETRY_DELAY);
         }

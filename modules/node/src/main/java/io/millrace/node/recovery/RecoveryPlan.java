@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /// How a new quorum is made of what the running nodes report.
 ///
-/// @param generation the new one; its voter is the node with the newest metadata
+/// @param generation the new one; its voter gets the newest metadata
 /// @param last       that metadata
 /// @param lastNumber the number of the generation that has decided it
 /// @param storedMs   when a survivor last stored a change of the metadata, on the wall clock; 0 if unknown
@@ -57,9 +57,9 @@ record RecoveryPlan(Generation generation, ClusterImage last, int lastNumber, lo
                     "the running nodes were removed from the cluster",
                     "run this on the machine of another node");
         var voter = members.stream()
-                .filter(report -> report.metadata().contains(newest))
-                .findFirst()
-                .orElse(members.getFirst());
+                .min(Comparator.comparing((SurvivorReport report) -> isOnlyBroker(newest.image(), report.node()))
+                        .thenComparing(report -> !report.metadata().contains(newest)))
+                .orElseThrow();
         int number = reports.stream()
                 .mapToInt(report -> report.generation().number())
                 .max()
@@ -75,6 +75,11 @@ record RecoveryPlan(Generation generation, ClusterImage last, int lastNumber, lo
                 newest.generation(),
                 storedMs,
                 members.stream().map(SurvivorReport::node).toList());
+    }
+
+    /// A broker votes only if no controller has survived, and hands over to the first controller that joins.
+    private static boolean isOnlyBroker(ClusterImage image, int id) {
+        return image.node(id).filter(node -> !node.roles().isController()).isPresent();
     }
 
     /// Voters elect a controller by themselves, and lose nothing by that.

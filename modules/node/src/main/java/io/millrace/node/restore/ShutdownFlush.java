@@ -38,6 +38,8 @@ public record ShutdownFlush(TieringRuntime tiering, Quorum quorum, int nodeId) {
         var image = quorum.image();
         if (!image.level().includes(ClusterLevel.OBJECT_STORAGE) || !hasMajority(image, node -> !node.isFenced()))
             return;
+        // the last broker has flushed when it stopped
+        if (image.brokers().stream().allMatch(Node::isFenced)) return;
         boolean isLast = !hasMajority(image, node -> node.isActive() && node.id() != nodeId);
         Predicate<PartitionState> isWanted = state -> isLast || state.leader() == nodeId;
         if (!isLast

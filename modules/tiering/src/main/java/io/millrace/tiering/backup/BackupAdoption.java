@@ -4,7 +4,6 @@ import io.millrace.metadata.controller.AdoptedTopics;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.StoreCommand;
-import io.millrace.metadata.image.Node;
 import io.millrace.model.Promise;
 import io.millrace.store.StoreFailure;
 import io.millrace.store.StoreResult;
@@ -55,7 +54,10 @@ final class BackupAdoption {
     void poll() {
         var image = cluster.image();
         if (isRunning || !image.remoteLogs().isRecovering()) return;
-        if (image.node(nodeId).filter(Node::isActive).isEmpty()) return;
+        // adopted partitions need an active broker
+        if (image.node(nodeId)
+                .filter(node -> node.isActive() && node.roles().isBroker())
+                .isEmpty()) return;
         isRunning = true;
         var commands = isReadOnly ? onlyCompletion() : StoreResult.then(stored.contents(), this::findCommands);
         StoreResult.then(commands, this::send).thenAccept(result -> {

@@ -5,8 +5,8 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Node;
 import io.millrace.metadata.image.StoreClock;
 
-/// Decides whether this node takes the backups. The active node with the lowest id does. While no backups appear,
-/// the other active nodes step in, a tick apart in the order of their ids; each stops when it sees a backup of
+/// Decides whether this node takes the backups. The active broker with the lowest id does. While no backups appear,
+/// the other active brokers step in, a tick apart in the order of their ids; each stops when it sees a backup of
 /// another node. Belongs to one event loop.
 final class BackupDuty {
 
@@ -23,12 +23,12 @@ final class BackupDuty {
         return rank == 0 || (rank > 0 && ticksWithoutOtherBackup > rank + 1);
     }
 
-    /// This node's place among the active nodes; -1 if it must take no backups. A backup during a restore would
+    /// This node's place among the active brokers; -1 if it must take no backups. A backup during a restore would
     /// lack the offsets and schemas that are not back yet.
     private int rank(ClusterImage image) {
         if (!image.level().includes(ClusterLevel.OBJECT_STORAGE)
                 || image.remoteLogs().isRestoring()) return -1;
-        return image.nodes().stream()
+        return image.brokers().stream()
                 .filter(Node::isActive)
                 .map(Node::id)
                 .sorted()

@@ -40,7 +40,7 @@ record TopicSource(Backup backup, Topic topic, @Nullable Backup origin) {
         var ownFactor = settings.remove(TopicSettings.REPLICATION_FACTOR.name());
         int factor = ownFactor == null
                 ? -1
-                : Math.min(Integer.parseInt(ownFactor.strip()), image.nodes().size());
+                : Math.min(Integer.parseInt(ownFactor.strip()), image.brokers().size());
         var entries = settings.entrySet().stream()
                 .map(entry -> new ConfigEntry(entry.getKey(), entry.getValue()))
                 .toList();

@@ -20,6 +20,7 @@ import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Endpoint;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.LoggerLevels;
+import io.millrace.model.NodeRoles;
 import io.millrace.model.Promise;
 import io.millrace.model.metrics.Metrics;
 import io.millrace.net.Loop;
@@ -88,6 +89,7 @@ final class ClusterNode {
     private final NodeSettings settings;
     private SimVoterStorage voterStorage = new SimVoterStorage();
     private String savedPeerAddresses;
+    private NodeRoles roles = NodeRoles.COMBINED;
     private @Nullable RunningProcess runningProcess;
 
     /// @param first the host of the first node, whose address the other nodes are configured with
@@ -109,6 +111,15 @@ final class ClusterNode {
 
     Host host() {
         return host;
+    }
+
+    NodeRoles roles() {
+        return roles;
+    }
+
+    /// The roles that its next processes ask for.
+    void setRoles(NodeRoles roles) {
+        this.roles = roles;
     }
 
     SimVoterStorage voterStorage() {
@@ -303,7 +314,8 @@ final class ClusterNode {
                             new Endpoint(
                                     PeerAddresses.LISTENER, peerAddress.host(), peerAddress.port(), KAFKA_LISTENER)),
                     logDirectories.hasLostNothing());
-            mainLoop.execute(() -> quorum.submit(command.replacingNodeIn(quorum.image()), mainLoop)
+            var withRoles = roles == NodeRoles.COMBINED ? command : command.withRoles(roles);
+            mainLoop.execute(() -> quorum.submit(withRoles.replacingNodeIn(quorum.image()), mainLoop)
                     .thenAccept(response -> {
                         if (response instanceof ControllerResponse.Refused refused) onRefused(refused);
                         else onRegistered();

@@ -49,7 +49,9 @@ public enum ClusterScenario {
     STREAMS,
 
     /// Clusters come back from their object store after disasters, with stale disks and incomplete copies of it.
-    RESTORES;
+    RESTORES,
+    /// Of five nodes, one or two are only controllers, and two are only brokers.
+    ROLES;
 
     /// The name on the command line.
     public String option() {

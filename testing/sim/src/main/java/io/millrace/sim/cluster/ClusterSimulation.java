@@ -4,6 +4,7 @@ import io.millrace.config.CoordinatorSettings;
 import io.millrace.config.DerivedDefaults.HostResources;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.config.ServerSettings;
+import io.millrace.model.NodeRoles;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.host.Host;
@@ -53,7 +54,7 @@ public final class ClusterSimulation implements Simulation {
             ServerSettings.BALANCE.name(), "false");
 
     private static final Set<ClusterScenario> HAVE_FIVE_NODES =
-            Set.of(ClusterScenario.REASSIGNMENTS, ClusterScenario.REMOVALS);
+            Set.of(ClusterScenario.REASSIGNMENTS, ClusterScenario.REMOVALS, ClusterScenario.ROLES);
 
     /// Further settings while the cluster balances itself.
     private static final Map<String, String> BALANCE_SETTINGS = Map.of(
@@ -125,6 +126,7 @@ public final class ClusterSimulation implements Simulation {
             if (first == null) first = host;
             nodes.add(new ClusterNode(host, first, settings, random.split()));
         }
+        if (scenario == ClusterScenario.ROLES) drawRoles();
         this.invariantChecker = new InvariantChecker(nodes);
         simulation.setObserver(invariantChecker);
         this.nemesis = new Nemesis(
@@ -135,6 +137,12 @@ public final class ClusterSimulation implements Simulation {
     @Override
     public void run() {
         ScopedValue.where(SimulationLogProvider.SIMULATION, simulation).run(this::runPhases);
+    }
+
+    private void drawRoles() {
+        var second = random.nextBoolean() ? NodeRoles.CONTROLLER : NodeRoles.COMBINED;
+        var roles = List.of(NodeRoles.CONTROLLER, second, NodeRoles.BROKER, NodeRoles.BROKER, NodeRoles.COMBINED);
+        for (int i = 0; i < nodes.size(); i++) nodes.get(i).setRoles(roles.get(i));
     }
 
     private void runPhases() {
@@ -148,8 +156,10 @@ public final class ClusterSimulation implements Simulation {
                 "the cluster has started",
                 START_TIMEOUT_MS,
                 () -> firstNodes.stream().allMatch(ClusterSimulation::isReady));
+        int brokers =
+                (int) nodes.stream().filter(node -> node.roles().isBroker()).count();
         var context = new WorkloadContext(
-                simulation, random.split(), nodes.size(), isBalanced(), new NodeLeaderships(nodes), this::newClient);
+                simulation, random.split(), brokers, isBalanced(), new NodeLeaderships(nodes), this::newClient);
         var workloads = drawWorkloads(context);
         workloads.forEach(Workload::start);
         if (hasRollbacks) new DiskRollbacks(nodes, invariantChecker, random.split()).start();

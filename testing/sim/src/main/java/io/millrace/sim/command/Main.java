@@ -36,7 +36,8 @@ public final class Main {
           --jobs N       Seeds to run in parallel (default: number of processors).
           --scenario S   What else happens: nothing (fixed, the default), partitions move between nodes
                          (reassignments), nodes join, and the cluster balances itself (growth), nodes are
-                         cordoned, drained, replaced and removed (removals), disks of nodes fail and are
+                         cordoned, drained, replaced and removed (removals), nodes are only brokers or
+                         only controllers (roles), disks of nodes fail and are
                          replaced (disks), clients also write delayed records (delays), share groups process
                          the records (shares), naive workers process a queue with many features at once (queues),
                          a streams group with standby and warm-up tasks processes the records (streams),

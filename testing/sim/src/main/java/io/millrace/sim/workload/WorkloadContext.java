@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /// The simulation in which a workload runs.
 ///
 /// @param random        for the choice and configuration of workloads
-/// @param nodes         the number of nodes in the cluster
+/// @param nodes         the number of brokers in the cluster
 /// @param isGrowing     whether nodes still join, so that topics get the default replication factor
 /// @param leaderships   which partitions the nodes lead
 /// @param clientFactory creates a new client on a host of its own

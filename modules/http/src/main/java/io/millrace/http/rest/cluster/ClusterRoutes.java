@@ -53,6 +53,8 @@ public final class ClusterRoutes {
                 .field("replicas", node.holds(partitions))
                 .startArray("disks");
         for (var disk : node.disks()) write(disk, out);
+        out.endArray().startArray("roles");
+        node.roles().names().forEach(out::value);
         out.endArray().endObject();
     }
 

@@ -1,0 +1,62 @@
+package io.millrace.node.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.config.ConfigValues;
+import io.millrace.metadata.controller.NodeCommand.RegisterNode;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
+import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
+import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.NodeState;
+import io.millrace.model.NodeRoles;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+
+class ConfiguredRolesTest {
+
+    private static final Uuid ID = Uuid.ONE_UUID;
+    private static final RegisterNode KNOWN = new RegisterNode(1, ID, ID, "", List.of(), true);
+    private static final RegisterNode NEW = new RegisterNode(2, ID, ID, "", List.of(), true);
+    private static final ClusterImage UPGRADED = image(ClusterLevel.LARGE_CLUSTERS);
+
+    private static ClusterImage image(ClusterLevel level) {
+        return ClusterImage.EMPTY.after(
+                List.of(
+                        new FeatureLevelSet(ClusterLevel.FEATURE, level.number()),
+                        new NodeRegistered(new Node(1, ID, ID, "", List.of(), NodeState.ACTIVE))),
+                1);
+    }
+
+    private static ConfiguredRoles roles(String text, boolean mayChange) {
+        return ConfiguredRoles.of(
+                ConfigValues.of(Map.of("process.roles", text, "process.roles.change", "" + mayChange)));
+    }
+
+    @Test
+    void aRegisteredNodeChangesOnlyOnRequest() {
+        var roles = roles("controller", false);
+        assertEquals(KNOWN, roles.addTo(KNOWN, UPGRADED));
+        assertTrue(roles.explainDifference(UPGRADED, 1).orElseThrow().endsWith("process.roles.change=true"));
+        assertEquals(NodeRoles.CONTROLLER, roles.addTo(NEW, UPGRADED).roles());
+        assertEquals(
+                NodeRoles.CONTROLLER,
+                roles("controller", true).addTo(KNOWN, UPGRADED).roles());
+    }
+
+    @Test
+    void anOlderControllerGetsNoRoles() {
+        assertEquals(NEW, roles("broker", true).addTo(NEW, image(ClusterLevel.COMPLETE_CUTOVERS)));
+    }
+
+    @Test
+    void anUnknownRoleIsIgnoredWithAWarning() {
+        var roles = roles("worker,,worker", true);
+        assertEquals(NEW, roles.addTo(NEW, UPGRADED));
+        assertTrue(roles.explainDifference(UPGRADED, 1).isPresent());
+    }
+}
