@@ -33,7 +33,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.protocol.Errors;
@@ -54,7 +53,7 @@ final class ClusterBalancer {
     /// How often a balanced cluster is examined: only sizes and traffic can have changed.
     private static final long IDLE_INTERVAL_NS = Duration.ofSeconds(30).toNanos();
 
-    /// How often it is examined while only leaders and ISRs change.
+    /// How often it is examined while only leaders and ISRs change, or the topics of a large cluster.
     private static final long MIN_INTERVAL_NS = Duration.ofSeconds(5).toNanos();
 
     /// Partitions up to this size are copied in a moment: [#SMALL_MOVES_FACTOR] times as many move at once.
@@ -71,6 +70,7 @@ final class ClusterBalancer {
     private final BalanceContext context;
     private final NodeReports nodes;
     private final CommandSink controller;
+    private final ImageWorker worker;
     private Set<Integer> lostNodes = Set.of();
 
     /// The image of the last plan.
@@ -108,6 +108,7 @@ final class ClusterBalancer {
         this.context = context;
         this.nodes = nodes;
         this.controller = controller;
+        this.worker = new ImageWorker(quorumLoop, context.planning());
     }
 
     /// Starts to examine the cluster every second.
@@ -165,13 +166,18 @@ final class ClusterBalancer {
     /// Whether there may be something to move: the last plan was not empty, the nodes, topics or settings have
     /// changed since, or much time has passed.
     private boolean isDue(ClusterImage image) {
-        if (!isBalanced || clock.monotonicNs() - lastPlanNs >= IDLE_INTERVAL_NS) return true;
+        var counts = image.partitionCounts();
+        long elapsedNs = clock.monotonicNs() - lastPlanNs;
+        if (!isBalanced || elapsedNs >= counts.scaleInterval(IDLE_INTERVAL_NS)) return true;
         if (image == plannedImage) return false;
         var delta = image.deltaSince(plannedImage);
-        boolean isMinor = !delta.nodesChanged()
-                && delta.created().isEmpty()
-                && delta.configs().isEmpty();
-        return !isMinor || (!delta.changed().isEmpty() && clock.monotonicNs() - lastPlanNs >= MIN_INTERVAL_NS);
+        if (delta.nodesChanged()
+                || delta.configs().stream().anyMatch(resource -> resource.kind() == ConfigResource.Kind.BROKER))
+            return true;
+        boolean haveTopicsChanged =
+                !delta.created().isEmpty() || !delta.configs().isEmpty();
+        if (haveTopicsChanged && !ImageWorker.isLarge(image)) return true;
+        return (haveTopicsChanged || !delta.changed().isEmpty()) && elapsedNs >= counts.scaleInterval(MIN_INTERVAL_NS);
     }
 
     /// Only the first move of each partition: a later one assumes that it is complete.
@@ -231,6 +237,7 @@ final class ClusterBalancer {
 
     /// Only moves that copy records count. Those that wait for a leader or a node must not hold up the others.
     private static int countMoving(ClusterImage image) {
+        if (image.partitionCounts().reassigning() == 0) return 0;
         int count = 0;
         for (var topic : image.topics()) {
             for (var partition : topic.partitions()) if (isCopying(partition, image)) count++;
@@ -257,8 +264,13 @@ final class ClusterBalancer {
             case PlanRequest.EmptyNode(int node, var movesTo) ->
                 plan(withEmptiedNode(image, node, movesTo), settings, false, MAX_DESCRIBED_MOVES);
         };
-        return planned.map(plan -> new BalancePlan(
-                isOn, settings.get(ServerSettings.CATCH_UP_RATE), plan.moves(), obstacles(image, request, plan)));
+        return planned.flatMap(plan -> worker.compute(
+                image,
+                () -> new BalancePlan(
+                        isOn,
+                        settings.get(ServerSettings.CATCH_UP_RATE),
+                        plan.moves(),
+                        obstacles(image, request, plan))));
     }
 
     /// A stopped node is removed before its replicas are copied, so only what refuses that is an obstacle. One that
@@ -283,19 +295,10 @@ final class ClusterBalancer {
     ///
     /// @param isOn see [BalanceInput]
     private Promise<Planned> plan(ClusterImage image, ConfigValues settings, boolean isOn, int limit) {
-        var planned = new Promise<Planned>();
-        nodes.loadQuery().apply(image).thenAccept(loads -> {
+        return nodes.loadQuery().apply(image).flatMap(loads -> {
             var input = new BalanceInput(image, loads, lostNodes, ReplicationDefaults.of(settings), isOn);
-            context.planning().execute(() -> {
-                var plan = firstMovesOrNone(input, limit);
-                try {
-                    quorumLoop.execute(() -> planned.complete(plan));
-                } catch (RejectedExecutionException e) {
-                    LOG.debug("a plan is dropped, because this node stops", e);
-                }
-            });
+            return worker.attempt(true, () -> firstMovesOrNone(input, limit)).map(ImageWorker.Outcome::get);
         });
-        return planned;
     }
 
     /// A failure must not end the balancing: the cluster may have changed by the next plan.

@@ -1,6 +1,8 @@
 package io.millrace.quorum;
 
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,8 @@ final class ControllerLocator {
 
     /// The error message while the voters elect a controller.
     static final String NO_CONTROLLER = "There is no controller for now; try again.";
+
+    private static final int MAX_PEERS_IN_TURN = 8;
 
     private final int self;
     private final Supplier<List<Integer>> peers;
@@ -40,6 +44,20 @@ final class ControllerLocator {
         this.isRaftLeader = isRaftLeader;
         this.self = self;
         this.peers = peers;
+    }
+
+    /// The order in which to ask `peers`. Voters know a new controller first, so in a cluster of many nodes they get
+    /// most of the turns. The others still get theirs, since the voters may have changed.
+    static List<Integer> searchOrder(List<Integer> peers, ClusterImage image) {
+        if (peers.size() <= MAX_PEERS_IN_TURN) return peers;
+        var voters =
+                peers.stream().filter(image.properties().voters()::contains).toList();
+        var order = new ArrayList<Integer>();
+        for (int peer : peers) {
+            order.addAll(voters);
+            order.add(peer);
+        }
+        return order;
     }
 
     /// The id of the controller, or [#UNKNOWN].

@@ -1,11 +1,12 @@
 package io.millrace.quorum;
 
 import io.millrace.metadata.controller.ControllerResponse;
+import io.millrace.metadata.controller.ControllerResult;
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.metadata.image.MetadataRecord;
 import java.util.ArrayDeque;
-import java.util.List;
+import java.util.Deque;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The uncommitted state of the controller in one term: the entries that it has proposed, the image that results
 /// from them, and the responses that depend on them.
@@ -21,9 +22,17 @@ final class ControllerTerm {
     private record PendingResponse(
             long lastSequence, ControllerResponse response, Consumer<ControllerResponse> callback) {}
 
+    /// A command that has not been decided yet.
+    ///
+    /// @param rule runs on any thread, with the image that includes all earlier commands
+    record Undecided(
+            String name, Function<ClusterImage, ControllerResult> rule, Consumer<ControllerResponse> callback) {}
+
     private final long number;
     private final long firstSequence;
     private final ArrayDeque<PendingResponse> pendingResponses = new ArrayDeque<>();
+    private final ArrayDeque<Undecided> undecided = new ArrayDeque<>();
+    private boolean isDeciding;
     private ClusterImage uncommittedImage;
     private EntryId lastEntry;
     private long nextSequence;
@@ -55,22 +64,36 @@ final class ControllerTerm {
         return nextSequence;
     }
 
-    /// The number of responses that wait for a commit.
+    /// The number of responses that wait for a decision or a commit.
     int pendingCount() {
-        return pendingResponses.size();
+        return pendingResponses.size() + undecided.size();
     }
 
-    /// Builds the next entry, without changing anything.
-    LogEntry newEntry(List<MetadataRecord> records) {
-        return new LogEntry(new EntryId(number, nextSequence), lastEntry, records);
+    /// In their order. A command stays here while it is being decided.
+    Deque<Undecided> undecided() {
+        return undecided;
+    }
+
+    /// Whether the next entry is being computed. No other may be proposed meanwhile.
+    boolean isDeciding() {
+        return isDeciding;
+    }
+
+    void setDeciding(boolean value) {
+        isDeciding = value;
+    }
+
+    /// The entry on which the next one is based.
+    EntryId lastEntry() {
+        return lastEntry;
     }
 
     /// Adds the next entry, which is about to be proposed, to the uncommitted state.
     ///
-    /// @throws IllegalArgumentException when its records do not fit the image; nothing has changed then
-    void onProposed(LogEntry entry) {
-        uncommittedImage = uncommittedImage.after(entry.records(), uncommittedImage.index());
-        lastEntry = entry.id();
+    /// @param image with its records
+    void onProposed(EntryId entry, ClusterImage image) {
+        uncommittedImage = image;
+        lastEntry = entry;
         nextSequence++;
     }
 
@@ -105,6 +128,7 @@ final class ControllerTerm {
     /// Sends `refusal` instead of every pending response.
     void failPending(ControllerResponse refusal) {
         while (!pendingResponses.isEmpty()) pendingResponses.poll().callback().accept(refusal);
+        while (!undecided.isEmpty()) undecided.poll().callback().accept(refusal);
     }
 
     private boolean isIdle() {

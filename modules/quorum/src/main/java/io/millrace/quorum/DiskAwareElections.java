@@ -9,10 +9,12 @@ import io.millrace.metadata.controller.ReplicaCommand.ElectLeaders;
 import io.millrace.metadata.controller.ReplicaCommand.Election;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.Node;
+import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,6 +40,7 @@ final class DiskAwareElections {
     private final MetadataCache metadataCache;
     private final Function<ClusterImage, Promise<Map<Integer, NodeLoad>>> loadQuery;
     private final ClusterBalancer.CommandSink controller;
+    private final ImageWorker worker;
 
     /// The nodes whose last heartbeat said that one of their disks is full, but not all.
     private final Set<Integer> partlyFullNodes = new TreeSet<>();
@@ -56,11 +59,13 @@ final class DiskAwareElections {
             Loop quorumLoop,
             MetadataCache metadataCache,
             Function<ClusterImage, Promise<Map<Integer, NodeLoad>>> loadQuery,
-            ClusterBalancer.CommandSink controller) {
+            ClusterBalancer.CommandSink controller,
+            ImageWorker worker) {
         this.quorumLoop = quorumLoop;
         this.metadataCache = metadataCache;
         this.loadQuery = loadQuery;
         this.controller = controller;
+        this.worker = worker;
     }
 
     void stop() {
@@ -112,10 +117,14 @@ final class DiskAwareElections {
     }
 
     private void relieveImpairedReplicas(Map<Integer, NodeLoad> reported) {
-        quorumLoop.schedule(INTERVAL_NS, this::check);
-        if (isStopped) return;
-        var partitions = LeaderElections.findImpairedReplicas(metadataCache.newest(), reported);
-        if (partitions.isEmpty()) return;
+        var image = metadataCache.newest();
+        quorumLoop.schedule(image.partitionCounts().scaleInterval(INTERVAL_NS), this::check);
+        worker.compute(image, () -> LeaderElections.findImpairedReplicas(image, reported))
+                .thenAccept(partitions -> relieve(partitions, reported));
+    }
+
+    private void relieve(List<TopicPartitionRef> partitions, Map<Integer, NodeLoad> reported) {
+        if (isStopped || partitions.isEmpty()) return;
         LOG.info(
                 "replicas of {} partitions step back, because their disk is full or their node cannot use the object store; for example of {}",
                 partitions.size(),

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// disk quotas.
 ///
 /// Topics can exceed their quota by what is written between two measurements: about one second, or six while a node
-/// does not respond.
+/// does not respond. With very many partitions, measurements are less frequent.
 final class DiskQuotaMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskQuotaMonitor.class);
@@ -42,6 +42,7 @@ final class DiskQuotaMonitor {
     private final MetadataCache metadataCache;
     private final Function<ClusterImage, Promise<Map<Integer, NodeLoad>>> loadQuery;
     private final ClusterBalancer.CommandSink controller;
+    private final ImageWorker worker;
     private final DiskQuotaMetrics metrics;
 
     /// The quotas of the newest image, and the disk quotas among them.
@@ -58,11 +59,13 @@ final class DiskQuotaMonitor {
             MetadataCache metadataCache,
             Function<ClusterImage, Promise<Map<Integer, NodeLoad>>> loadQuery,
             ClusterBalancer.CommandSink controller,
-            Metrics metrics) {
+            Metrics metrics,
+            ImageWorker worker) {
         this.quorumLoop = quorumLoop;
         this.metadataCache = metadataCache;
         this.loadQuery = loadQuery;
         this.controller = controller;
+        this.worker = worker;
         this.metrics = new DiskQuotaMetrics(metrics);
     }
 
@@ -92,13 +95,27 @@ final class DiskQuotaMonitor {
 
     private void onMeasured(Map<Integer, NodeLoad> loads) {
         if (isStopped) return;
-        quorumLoop.schedule(INTERVAL_NS, this::measure);
         var image = metadataCache.newest();
+        var measuredLimits = limits;
         var prefixes = new TopicPrefixes(limits.keySet());
-        use = use.after(image, prefixes, loads);
+        var previous = use;
+        quorumLoop.schedule(image.partitionCounts().scaleInterval(INTERVAL_NS), this::measure);
+        worker.compute(
+                        image,
+                        () -> new Measurement(
+                                previous.after(image, prefixes, loads), isComplete(image, prefixes, loads)))
+                .thenAccept(measurement -> {
+                    if (!isStopped && limits.equals(measuredLimits)) onComputed(measurement);
+                });
+    }
+
+    private record Measurement(DiskUse use, boolean isComplete) {}
+
+    private void onComputed(Measurement measurement) {
+        use = measurement.use();
         metrics.show(limits, use.byPrefix());
-        var before = image.accessControl().exceededDiskQuotas().all();
-        var exceeded = findExceeded(before, before.isEmpty() || isComplete(image, prefixes, loads));
+        var before = metadataCache.newest().accessControl().exceededDiskQuotas().all();
+        var exceeded = findExceeded(before, measurement.isComplete());
         if (exceeded.equals(before)) return;
         logChanges(before, exceeded);
         controller.tryDecide(new SetExceededDiskQuotas(List.copyOf(exceeded)), DiskQuotaMonitor::onDecided);

@@ -2,6 +2,7 @@ package io.millrace.quorum;
 
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TopicSettings;
+import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.LogPosition;
 import io.millrace.metadata.controller.ReplicaCommand.ComparedLogs;
 import io.millrace.metadata.controller.ReplicaCommand.ElectByLogs;
@@ -17,7 +18,7 @@ import io.millrace.net.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,30 +27,42 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs a [ReplicaComparison] for the partitions that need it, while this node is the controller: asks the nodes for
-/// their logs until a leader can be chosen. Runs on the quorum loop.
+/// their logs until a leader can be chosen. Runs on the quorum loop, and reads partitions on an [ImageWorker].
 final class LeaderlessPartitions {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderlessPartitions.class);
 
     private static final long INTERVAL_NS = Duration.ofMillis(100).toNanos();
 
-    /// An entry of the metadata log has a limited size. Further partitions are elected in the next round.
+    /// An entry of the metadata log has a limited size. Further partitions are elected with further commands.
     private static final int MAX_ELECTED_TOGETHER = 10_000;
+
+    /// A round logs the losses of this many partitions, and counts the rest.
+    private static final int MAX_LOGGED = 100;
+
+    /// A partition that waits for a comparison. Its leader epoch changes if it has a leader in between.
+    private record Due(PartitionId id, int leaderEpoch) {}
+
+    /// @param waitingSinceNs since when each comparison has been waiting for absent replicas
+    /// @param nodes          the live nodes with replicas of these partitions
+    private record Round(ClusterImage image, Map<Due, Long> waitingSinceNs, Set<Integer> nodes) {}
+
+    private record Compared(List<ElectByLogs> elections, Set<Integer> awaitedNodes) {}
 
     private final Loop quorumLoop;
     private final Clock clock;
     private final ElectionContext context;
     private final BiFunction<Integer, Long, Promise<LogReport>> query;
     private final ClusterBalancer.CommandSink controller;
-    private final Set<PartitionId> leaderless = new LinkedHashSet<>();
-
-    /// Since when each comparison has been waiting for absent replicas.
-    private final Map<PartitionId, Long> waitingSinceNs = new HashMap<>();
+    private final ImageWorker worker;
+    /// Of the last round; never changed, since the worker reads it.
+    private Map<Due, Long> waitingSinceNs = Map.of();
 
     private ClusterImage image = ClusterImage.EMPTY;
     private Set<Integer> awaitedNodes = Set.of();
@@ -62,101 +75,140 @@ final class LeaderlessPartitions {
             Clock clock,
             ElectionContext context,
             BiFunction<Integer, Long, Promise<LogReport>> query,
-            ClusterBalancer.CommandSink controller) {
+            ClusterBalancer.CommandSink controller,
+            ImageWorker worker) {
         this.quorumLoop = quorumLoop;
         this.clock = clock;
         this.context = context;
         this.query = query;
         this.controller = controller;
+        this.worker = worker;
     }
 
     void onImage(ClusterImage next) {
-        var delta = next.deltaSince(image);
         image = next;
-        for (var topic : delta.created())
-            for (int index = 0; index < topic.partitions().size(); index++) update(topic, index);
-        for (var changed : delta.changed()) changed.partitions().forEach(index -> update(changed.now(), index));
-        if (!delta.deleted().isEmpty())
-            leaderless.removeIf(id -> next.partition(id).isEmpty());
-        if (isComparing || leaderless.isEmpty()) return;
+        if (isComparing || next.partitionCounts().leaderless() == 0) return;
         isComparing = true;
-        quorumLoop.execute(this::askNodes);
-    }
-
-    private void update(Topic topic, int index) {
-        var id = new PartitionId(topic.id(), index);
-        if (topic.partitions().get(index).hasLeader()) leaderless.remove(id);
-        else if (leaderless.add(id)) waitingSinceNs.remove(id);
+        quorumLoop.execute(this::startRound);
     }
 
     void stop() {
         isStopped = true;
     }
 
-    private void askNodes() {
+    private void startRound() {
+        if (isStopped) return;
         var asked = image;
-        var unclean = topicsWithUncleanElections();
-        var due = new LinkedHashSet<>(leaderless);
-        due.removeIf(id -> !ReplicaComparison.isNeeded(asked, id, unclean.contains(id.topicId())));
-        waitingSinceNs.keySet().retainAll(due);
-        isComparing = !isStopped && !due.isEmpty();
-        if (!isComparing) return;
-        var reports = new TreeMap<Integer, LogReport>();
-        var responses = due.stream()
-                .flatMap(id -> asked.partition(id).orElseThrow().replicas().stream())
-                .distinct()
-                .filter(node -> liveIncarnation(asked, node).isPresent())
-                .map(node -> query.apply(node, asked.index()).map(report -> Map.entry(node, report)))
+        var waiting = waitingSinceNs;
+        long nowNs = clock.monotonicNs();
+        worker.compute(asked, () -> findDue(asked, waiting, nowNs)).thenAccept(round -> {
+            waitingSinceNs = round.waitingSinceNs();
+            if (!waitingSinceNs.isEmpty()) askNodes(round);
+            else if (image != asked) scheduleRound();
+            else isComparing = false;
+        });
+    }
+
+    private void scheduleRound() {
+        quorumLoop.schedule(INTERVAL_NS, this::startRound);
+    }
+
+    private Round findDue(ClusterImage asked, Map<Due, Long> waiting, long nowNs) {
+        var sinceNs = new LinkedHashMap<Due, Long>();
+        var nodes = new LinkedHashSet<Integer>();
+        for (var topic : asked.topics()) {
+            if (topic.partitions().stream().allMatch(PartitionState::hasLeader)) continue;
+            boolean allowsUnclean = allowsUnclean(asked, topic.id());
+            for (int index = 0; index < topic.partitions().size(); index++) {
+                var state = topic.partitions().get(index);
+                var due = new Due(new PartitionId(topic.id(), index), state.leaderEpoch());
+                if (state.hasLeader() || !ReplicaComparison.isNeeded(asked, due.id(), allowsUnclean)) continue;
+                sinceNs.put(due, waiting.getOrDefault(due, nowNs));
+                nodes.addAll(state.replicas());
+            }
+        }
+        nodes.removeIf(node -> liveIncarnation(asked, node).isEmpty());
+        return new Round(asked, sinceNs, nodes);
+    }
+
+    private void askNodes(Round round) {
+        if (isStopped) return;
+        long askedNs = clock.monotonicNs();
+        var responses = round.nodes().stream()
+                .map(node -> query.apply(node, round.image().index()).map(report -> Map.entry(node, report)))
                 .toList();
         Promise.allOf(responses).thenAccept(all -> {
+            if (isStopped) return;
+            var reports = new TreeMap<Integer, LogReport>();
             all.forEach(response -> reports.put(response.getKey(), response.getValue()));
-            // a log may have changed if its node has restarted meanwhile, or if its partition had a leader
-            reports.keySet().removeIf(node -> !liveIncarnation(image, node).equals(liveIncarnation(asked, node)));
-            due.removeIf(id -> !image.partition(id).equals(asked.partition(id)));
-            if (!isStopped) elect(compare(due, reports));
+            reports.keySet().removeIf(node -> hasRestarted(node, round));
+            var current = image;
+            worker.compute(current, () -> compare(round, current, reports, askedNs))
+                    .thenAccept(compared -> {
+                        if (reports.keySet().stream().anyMatch(node -> hasRestarted(node, round))) scheduleRound();
+                        else if (!isStopped) onCompared(compared);
+                    });
         });
+    }
+
+    /// Then its logs may have changed since its report.
+    private boolean hasRestarted(int node, Round round) {
+        return !liveIncarnation(image, node).equals(liveIncarnation(round.image(), node));
     }
 
     private static Optional<Uuid> liveIncarnation(ClusterImage image, int id) {
         return image.node(id).filter(node -> !node.isFenced()).map(Node::incarnation);
     }
 
-    private Set<Uuid> topicsWithUncleanElections() {
-        var topics = new HashSet<Uuid>();
-        leaderless.forEach(id -> topics.add(id.topicId()));
-        topics.removeIf(
-                topic -> !context.topicValues().apply(image, topicName(topic)).get(TopicSettings.UNCLEAN_ELECTION));
-        return topics;
+    private boolean allowsUnclean(ClusterImage current, Uuid topic) {
+        return context.topicValues()
+                .apply(current, current.topic(topic).orElseThrow().name())
+                .get(TopicSettings.UNCLEAN_ELECTION);
     }
 
-    private List<ComparedLogs> compare(Set<PartitionId> due, Map<Integer, LogReport> reports) {
-        var unclean = topicsWithUncleanElections();
-        var wait = context.serverValues().apply(image).get(ServerSettings.RESTART_WAIT);
-        long nowNs = clock.monotonicNs();
+    private Duration restartWait(ClusterImage current) {
+        return context.serverValues().apply(current).get(ServerSettings.RESTART_WAIT);
+    }
+
+    private Compared compare(Round round, ClusterImage current, Map<Integer, LogReport> reports, long askedNs) {
+        var unclean = new HashMap<Uuid, Boolean>();
+        var wait = restartWait(current);
         var results = new ArrayList<ComparedLogs>();
         var awaited = new TreeSet<Integer>();
-        for (var id : due) {
-            var comparison = new ReplicaComparison(image, id, logsOf(id, reports));
+        round.waitingSinceNs().forEach((due, sinceNs) -> {
+            var id = due.id();
+            // a log may have changed if its partition has had a leader
+            if (!current.partition(id).equals(round.image().partition(id))) return;
+            boolean allowsUnclean = unclean.computeIfAbsent(id.topicId(), topic -> allowsUnclean(current, topic));
+            var comparison = new ReplicaComparison(current, id, logsOf(current, id, reports));
             var absent = comparison.absent();
-            var waited = Duration.ofNanos(nowNs - waitingSinceNs.computeIfAbsent(id, _ -> nowNs));
+            var waited = Duration.ofNanos(askedNs - sinceNs);
             boolean isOpening = absent.stream()
                     .anyMatch(node -> reports.getOrDefault(node, LogReport.NONE).isOpening());
             comparison
-                    .decide(unclean.contains(id.topicId()), waited.compareTo(wait) >= 0 && !isOpening)
+                    .decide(allowsUnclean, waited.compareTo(wait) >= 0 && !isOpening)
                     .ifPresentOrElse(results::add, () -> awaited.addAll(absent));
-            if (results.size() == MAX_ELECTED_TOGETHER) break;
-        }
+        });
+        var elections = results.stream()
+                .gather(Gatherers.windowFixed(MAX_ELECTED_TOGETHER))
+                .map(ElectByLogs::new);
+        return new Compared(elections.toList(), awaited);
+    }
+
+    private void onCompared(Compared compared) {
+        var awaited = compared.awaitedNodes();
         if (!awaitedNodes.containsAll(awaited))
             LOG.info(
                     "partitions without a leader wait for the logs of nodes {}, for up to {} ms ({})",
                     awaited,
-                    wait.toMillis(),
+                    restartWait(image).toMillis(),
                     ServerSettings.RESTART_WAIT.name());
         awaitedNodes = awaited;
-        return results;
+        elect(compared.elections());
     }
 
-    private Map<Integer, LogPosition> logsOf(PartitionId id, Map<Integer, LogReport> reports) {
+    private static Map<Integer, LogPosition> logsOf(
+            ClusterImage image, PartitionId id, Map<Integer, LogReport> reports) {
         var logs = new TreeMap<Integer, LogPosition>();
         for (int node : image.partition(id).orElseThrow().replicas()) {
             var log = reports.getOrDefault(node, LogReport.NONE).logs().get(id);
@@ -166,10 +218,20 @@ final class LeaderlessPartitions {
     }
 
     /// The next round repeats what the controller has refused.
-    private void elect(List<ComparedLogs> results) {
-        results.forEach(this::logLosses);
-        if (results.isEmpty()) quorumLoop.schedule(INTERVAL_NS, this::askNodes);
-        else controller.tryDecide(new ElectByLogs(results), _ -> quorumLoop.schedule(INTERVAL_NS, this::askNodes));
+    private void elect(List<ElectByLogs> elections) {
+        var losses = elections.stream()
+                .flatMap(election -> election.partitions().stream())
+                .filter(result -> result.isUnclean() || !result.stale().isEmpty())
+                .toList();
+        losses.stream().limit(MAX_LOGGED).forEach(this::logLosses);
+        if (losses.size() > MAX_LOGGED)
+            LOG.warn("replicas of {} more partitions have lost records", losses.size() - MAX_LOGGED);
+        var responses = new ArrayList<Promise<ControllerResponse>>();
+        for (var election : elections) {
+            var response = new Promise<ControllerResponse>();
+            if (controller.tryDecide(election, response::complete)) responses.add(response);
+        }
+        Promise.allOf(responses).thenAccept(_ -> scheduleRound());
     }
 
     private void logLosses(ComparedLogs result) {
@@ -189,6 +251,6 @@ final class LeaderlessPartitions {
     }
 
     private String topicName(Uuid topic) {
-        return image.topic(topic).orElseThrow().name();
+        return image.topic(topic).map(Topic::name).orElseGet(topic::toString);
     }
 }

@@ -9,49 +9,77 @@ import io.millrace.rpc.PeerApi;
 import io.millrace.rpc.RpcResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.Queue;
 
 /// Asks the nodes of the cluster what their replicas cost. Runs on the quorum loop.
 final class LoadQuery {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    /// Each response may have megabytes, which the loop has to read.
+    private static final int MAX_ASKED_TOGETHER = 8;
+
+    /// A node that has not responded after this time no longer holds up the others.
+    private static final long TURN_NS = Duration.ofMillis(250).toNanos();
+
     private final int self;
     private final Loop quorumLoop;
     private final PeerChannels peerChannels;
     private final BalanceContext.LoadMeter ownLoad;
+    private final ImageWorker worker;
 
-    LoadQuery(int self, Loop quorumLoop, PeerChannels peerChannels, BalanceContext.LoadMeter ownLoad) {
+    LoadQuery(
+            int self,
+            Loop quorumLoop,
+            PeerChannels peerChannels,
+            BalanceContext.LoadMeter ownLoad,
+            ImageWorker worker) {
         this.self = self;
         this.quorumLoop = quorumLoop;
         this.peerChannels = peerChannels;
         this.ownLoad = ownLoad;
+        this.worker = worker;
     }
 
     /// The loads by node id. Fenced nodes are left out, and so are those that do not respond in time.
     Promise<Map<Integer, NodeLoad>> ask(ClusterImage image) {
-        var promise = new Promise<Map<Integer, NodeLoad>>();
-        var loads = new HashMap<Integer, NodeLoad>();
-        var waiting = new TreeSet<>(image.nodes().stream()
+        var waiting = new ArrayDeque<>(image.nodes().stream()
                 .filter(node -> !node.isFenced())
                 .map(Node::id)
+                .sorted()
+                .map(node -> Map.entry(node, new Promise<NodeLoad>()))
                 .toList());
-        Runnable complete = () -> {
-            if (!promise.isDone()) promise.complete(loads);
-        };
-        quorumLoop.schedule(TIMEOUT.toNanos(), complete);
-        for (int node : waiting.toArray(Integer[]::new)) {
-            askNode(node).thenAccept(load -> {
-                if (promise.isDone()) return;
-                if (!load.equals(NodeLoad.UNKNOWN)) loads.put(node, load);
-                waiting.remove(node);
-                if (waiting.isEmpty()) complete.run();
-            });
-        }
-        if (waiting.isEmpty()) complete.run();
-        return promise;
+        var all = List.copyOf(waiting);
+        for (int i = 0; i < MAX_ASKED_TOGETHER; i++) askNext(waiting);
+        return Promise.allOf(all.stream().map(Map.Entry::getValue).toList()).map(_ -> {
+            var loads = new HashMap<Integer, NodeLoad>();
+            for (var report : all) loads.put(report.getKey(), report.getValue().value());
+            loads.values().removeIf(NodeLoad.UNKNOWN::equals);
+            return loads;
+        });
+    }
+
+    private void askNext(Queue<Map.Entry<Integer, Promise<NodeLoad>>> waiting) {
+        var next = waiting.poll();
+        if (next == null) return;
+        var load = askNode(next.getKey());
+        within(TIMEOUT.toNanos(), load).thenAccept(next.getValue()::complete);
+        if (!waiting.isEmpty()) within(TURN_NS, load).thenAccept(_ -> askNext(waiting));
+    }
+
+    /// The load, or [NodeLoad#UNKNOWN] when the time is over.
+    private Promise<NodeLoad> within(long timeoutNs, Promise<NodeLoad> load) {
+        var result = new Promise<NodeLoad>();
+        var timer = quorumLoop.schedule(timeoutNs, () -> result.complete(NodeLoad.UNKNOWN));
+        load.thenAccept(reported -> {
+            timer.cancel();
+            if (!result.isDone()) result.complete(reported);
+        });
+        return result;
     }
 
     private Promise<NodeLoad> askNode(int node) {
@@ -63,8 +91,8 @@ final class LoadQuery {
         return peerChannels
                 .channelTo(node, PeerChannels.Purpose.LOADS)
                 .send(PeerApi.NODE_LOAD, ByteBuffer.allocate(0), TIMEOUT)
-                .map(result -> result instanceof RpcResult.Response(var _, var body)
-                        ? NodeLoadCodec.decode(body)
-                        : NodeLoad.UNKNOWN);
+                .flatMap(result -> result instanceof RpcResult.Response(var _, var body)
+                        ? worker.decode(body, NodeLoadCodec::decode)
+                        : Promise.completed(NodeLoad.UNKNOWN));
     }
 }

@@ -4,12 +4,16 @@ import io.millrace.metadata.controller.Controller;
 import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.controller.ControllerResult;
 import io.millrace.metadata.controller.SkippedEpochs;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.model.Clock;
 import io.millrace.net.Loop;
+import io.millrace.quorum.ControllerTerm.Undecided;
 import io.millrace.quorum.MetadataLog.Lost;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
@@ -22,7 +26,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Commands are decided one after the other, each against the image that includes all uncommitted entries. The
 /// resulting entry is proposed at once, so that many entries share one fsync. Responses wait until the entries
-/// that they depend on are committed and applied.
+/// that they depend on are committed and applied. In a large cluster, an [ImageWorker] computes each decision, and
+/// later commands wait for it.
 ///
 /// Invariants:
 /// 1. No response depends on a lost entry. When an entry is lost, all pending responses become refusals that
@@ -42,10 +47,16 @@ final class LocalController {
     /// An entry has a limited size.
     private static final int MAX_SKIPPED_TOGETHER = 20_000;
 
+    /// A decision, ready for the log.
+    ///
+    /// @param image with the entry
+    private record Proposal(EntryId id, ByteBuffer entry, ClusterImage image, ControllerResponse response) {}
+
     private final MetadataLog log;
     private final Controller controller;
     private final Loop quorumLoop;
     private final Clock clock;
+    private final ImageWorker worker;
     private final Consumer<ClusterImage> imageListener;
     private ClusterImage committedImage = ClusterImage.EMPTY;
     private EntryId lastCommittedEntry = EntryId.NONE;
@@ -58,12 +69,18 @@ final class LocalController {
             Controller controller,
             Loop quorumLoop,
             Clock clock,
+            ImageWorker worker,
             Consumer<ClusterImage> imageListener) {
         this.log = log;
         this.controller = controller;
         this.quorumLoop = quorumLoop;
         this.clock = clock;
+        this.worker = worker;
         this.imageListener = imageListener;
+    }
+
+    ClusterImage committedImage() {
+        return committedImage;
     }
 
     boolean isLeading() {
@@ -80,46 +97,89 @@ final class LocalController {
         } else if (term.pendingCount() >= MAX_PENDING_RESPONSES || uncommittedBytes >= MAX_UNCOMMITTED_BYTES) {
             callback.accept(new Refused(Errors.REQUEST_TIMED_OUT, "The controller is overloaded; try again."));
         } else {
-            try {
-                decide(term, command, callback);
-            } catch (RuntimeException e) {
-                LOG.error(
-                        "the controller failed to decide {}", command.getClass().getSimpleName(), e);
-                callback.accept(new Refused(Errors.UNKNOWN_SERVER_ERROR, "The controller failed to decide: " + e));
-            }
+            long nowMs = clock.wallMs();
+            term.undecided()
+                    .add(new Undecided(
+                            command.getClass().getSimpleName(),
+                            image -> controller.decide(image, command, nowMs),
+                            callback));
+            decideNext();
         }
-    }
-
-    private void decide(ControllerTerm term, ControllerCommand command, Consumer<ControllerResponse> callback) {
-        var result = controller.decide(term.uncommittedImage(), command, clock.wallMs());
-        // propose even without records: a deposed controller that does not know it yet cannot commit the entry
-        if (!propose(term, result.records())) {
-            callback.accept(
-                    new Refused(Errors.POLICY_VIOLATION, "Unable to perform excessively large batch operation."));
-            return;
-        }
-        term.respondWhenCommitted(result.response(), callback);
     }
 
     /// Appends an entry without records, if this node is the controller.
     void appendEmptyEntry() {
-        var term = currentTerm;
-        if (term != null) propose(term, List.of());
+        if (currentTerm != null) currentTerm.undecided().add(entryOf(List.of()));
+        decideNext();
     }
 
-    /// Proposes `records` as one entry. False if the entry would be too large; then nothing has
-    /// changed.
-    private boolean propose(ControllerTerm term, List<MetadataRecord> records) {
-        var entry = term.newEntry(records);
-        byte[] bytes = entry.encode();
-        if (bytes.length > log.maxEntryBytes()) return false;
-        term.onProposed(entry);
-        uncommittedBytes += bytes.length;
-        log.propose(bytes, quorumLoop).thenAccept(outcome -> {
-            uncommittedBytes -= bytes.length;
-            if (outcome instanceof Lost(var why) && term.isPending(entry.id())) onProposalLost(term, why);
+    /// Nobody waits for its response.
+    private static Undecided entryOf(List<MetadataRecord> records) {
+        return new Undecided(
+                "an entry of its own", _ -> new ControllerResult(records, new ControllerResponse.Done()), _ -> {});
+    }
+
+    private void decideNext() {
+        var term = currentTerm;
+        if (term == null || term.isDeciding() || term.undecided().isEmpty()) return;
+        if (uncommittedBytes >= MAX_UNCOMMITTED_BYTES) return;
+        var rule = term.undecided().element().rule();
+        var image = term.uncommittedImage();
+        var id = new EntryId(term.number(), term.nextSequence());
+        var previous = term.lastEntry();
+        term.setDeciding(true);
+        worker.attempt(ImageWorker.isLarge(image), () -> prepare(id, previous, image, rule.apply(image)))
+                .thenAccept(outcome -> {
+                    // the end of the term has refused the command
+                    if (currentTerm != term) return;
+                    term.setDeciding(false);
+                    try {
+                        onDecided(term, term.undecided().remove(), outcome);
+                    } finally {
+                        decideNext();
+                    }
+                });
+    }
+
+    /// Runs on the thread of the worker. The change of a node cannot be split or refused, however many partitions it
+    /// has, so such an entry is compressed if need be.
+    private Proposal prepare(EntryId id, EntryId previous, ClusterImage image, ControllerResult result) {
+        var records = result.records();
+        byte[] bytes = new LogEntry(id, previous, records).encode();
+        if (bytes.length > log.maxEntryBytes()
+                && Deflated.isAllowedIn(image)
+                && records.stream().anyMatch(PartitionChanged.class::isInstance)) bytes = Deflated.of(bytes);
+        return new Proposal(id, ByteBuffer.wrap(bytes), image.after(records, image.index()), result.response());
+    }
+
+    private void onDecided(ControllerTerm term, Undecided command, ImageWorker.Outcome<Proposal> outcome) {
+        var callback = command.callback();
+        Proposal proposal;
+        try {
+            proposal = outcome.get();
+        } catch (RuntimeException e) {
+            LOG.error("the controller failed to decide {}", command.name(), e);
+            callback.accept(new Refused(Errors.UNKNOWN_SERVER_ERROR, "The controller failed to decide: " + e));
+            return;
+        }
+        if (proposal.entry().remaining() > log.maxEntryBytes()) {
+            callback.accept(
+                    new Refused(Errors.POLICY_VIOLATION, "Unable to perform excessively large batch operation."));
+            return;
+        }
+        // propose even without records: a deposed controller that does not know it yet cannot commit the entry
+        term.onProposed(proposal.id(), proposal.image());
+        term.respondWhenCommitted(proposal.response(), callback);
+        propose(term, proposal.id(), proposal.entry().array());
+    }
+
+    private void propose(ControllerTerm term, EntryId id, byte[] entry) {
+        uncommittedBytes += entry.length;
+        log.propose(entry, quorumLoop).thenAccept(outcome -> {
+            uncommittedBytes -= entry.length;
+            if (outcome instanceof Lost(var why) && term.isPending(id)) onProposalLost(term, why);
+            decideNext();
         });
-        return true;
     }
 
     /// An entry that was proposed in `term` may be lost, and then nothing that was decided after it will be
@@ -167,9 +227,20 @@ final class LocalController {
     /// Comes before every other entry of the first term after [SkippedTerms].
     private void skipEpochs(ControllerTerm term) {
         if (!SkippedTerms.areBetween(lastCommittedEntry.term(), term.number())) return;
-        SkippedEpochs.of(committedImage, lastCommittedEntry.term(), term.number()).stream()
-                .gather(Gatherers.windowFixed(MAX_SKIPPED_TOGETHER))
-                .forEach(records -> propose(term, records));
+        var image = committedImage;
+        long lastTerm = lastCommittedEntry.term();
+        term.setDeciding(true);
+        worker.compute(
+                        image,
+                        () -> SkippedEpochs.of(image, lastTerm, term.number()).stream()
+                                .gather(Gatherers.windowFixed(MAX_SKIPPED_TOGETHER))
+                                .map(LocalController::entryOf)
+                                .toList())
+                .thenAccept(entries -> {
+                    entries.reversed().forEach(term.undecided()::addFirst);
+                    term.setDeciding(false);
+                    decideNext();
+                });
     }
 
     /// This node is not the leader any more, or stops: refuse all pending requests.

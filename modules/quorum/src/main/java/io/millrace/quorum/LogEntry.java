@@ -43,4 +43,9 @@ record LogEntry(EntryId id, EntryId previous, List<MetadataRecord> records) {
         var previous = new EntryId(in.getLong(), in.getLong());
         return new LogEntry(id, previous, MetadataRecordCodec.decode(in));
     }
+
+    /// The list of records within an encoded entry.
+    static ByteBuffer encodedRecords(byte[] entry) {
+        return ByteBuffer.wrap(entry).position(HEADER_BYTES).slice();
+    }
 }

@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 
 /// Asks nodes for their [LogReport]s. Runs on the quorum loop.
-record LogQuery(int self, Loop quorumLoop, PeerChannels peerChannels, ElectionContext.LogReporter ownLogs) {
+record LogQuery(
+        int self, Loop quorumLoop, PeerChannels peerChannels, ElectionContext.LogReporter ownLogs, ImageWorker worker) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -18,9 +19,9 @@ record LogQuery(int self, Loop quorumLoop, PeerChannels peerChannels, ElectionCo
         return peerChannels
                 .channelTo(node, PeerChannels.Purpose.ELECTIONS)
                 .send(PeerApi.LOG_POSITIONS, ByteBuffer.allocate(Long.BYTES).putLong(0, index), TIMEOUT)
-                .map(result -> result instanceof RpcResult.Response(var _, var body)
-                        ? LogReport.decode(body)
-                        : LogReport.NONE);
+                .flatMap(result -> result instanceof RpcResult.Response(var _, var body)
+                        ? worker.decode(body, LogReport::decode)
+                        : Promise.completed(LogReport.NONE));
     }
 
     /// An event loop may be waiting for a disk that does not respond.

@@ -34,6 +34,7 @@ final class MetadataFetcher {
 
     private final Loop quorumLoop;
     private final Quorum quorum;
+    private final ImageWorker worker;
     private final ControllerLocator controllerLocator;
     private final PeerChannels peerChannels;
     private final Consumer<ClusterImage> controllerImageListener;
@@ -61,6 +62,7 @@ final class MetadataFetcher {
             IntConsumer controllerLostListener) {
         this.quorumLoop = quorumLoop;
         this.quorum = quorum;
+        this.worker = quorum.newWorker();
         this.controllerLocator = controllerLocator;
         this.peerChannels = peerChannels;
         this.controllerImageListener = controllerImageListener;
@@ -130,15 +132,44 @@ final class MetadataFetcher {
     private void onResponse(
             int node, ClusterImage base, boolean isChecked, QuorumMessages.FetchMetadataResponse response) {
         controllerLocator.onResponse(node, response.leader());
+        var own = quorum.imageOfLog();
+        boolean isUsed = switch (response.kind()) {
+            case NONE -> false;
+            case RECORDS -> isChecked || response.leader() != node;
+            case IMAGE -> true;
+        };
+        boolean isLarge = isUsed && (ImageWorker.isLarge(base) || ImageWorker.isLarge(response.bytes()));
+        worker.attempt(isLarge, () -> isUsed ? imageOf(response, base, own) : base)
+                .thenAccept(image -> {
+                    if (!isClosed) onDecoded(node, base, isChecked, response, image);
+                });
+    }
+
+    /// @param own the image of this node's Raft log. A voter builds every image twice, but need not keep it twice
+    private static ClusterImage imageOf(
+            QuorumMessages.FetchMetadataResponse response, ClusterImage base, ClusterImage own) {
+        if (response.kind() == QuorumMessages.UpdateKind.RECORDS)
+            return base.sharing(own).after(MetadataRecordCodec.decode(response.bytes()), response.index());
+        return ImageSnapshot.decode(Deflated.original(bytes(response.bytes())))
+                .image()
+                .sharing(base)
+                .sharing(own);
+    }
+
+    private void onDecoded(
+            int node,
+            ClusterImage base,
+            boolean isChecked,
+            QuorumMessages.FetchMetadataResponse response,
+            ImageWorker.Outcome<ClusterImage> decoded) {
         try {
             switch (response.kind()) {
                 case NONE -> {}
                 case RECORDS -> {
-                    if (isChecked || response.leader() != node)
-                        quorum.publish(base.after(MetadataRecordCodec.decode(response.bytes()), response.index()));
+                    if (isChecked || response.leader() != node) quorum.publish(decoded.get());
                 }
                 case IMAGE -> {
-                    var image = ImageSnapshot.decode(bytes(response.bytes())).image();
+                    var image = decoded.get();
                     if (response.leader() == node && predatesVoters(image)) {
                         controllerLocator.invalidate(node);
                         fetchLater();

@@ -60,6 +60,7 @@ final class MetadataLoader implements MetadataLog.Reader {
 
     private ClusterImage image = ClusterImage.EMPTY;
     private EntryId lastEntry = EntryId.NONE;
+    private long entryBytes;
     private long lastReadIndex;
     private long publishedIndex;
 
@@ -84,13 +85,15 @@ final class MetadataLoader implements MetadataLog.Reader {
     }
 
     @Override
-    public void apply(long index, byte[] bytes) {
+    public void apply(long index, byte[] stored) {
+        byte[] bytes = Deflated.original(stored);
         var entry = LogEntry.decode(bytes);
         lastReadIndex = index;
         if (entry.previous().equals(lastEntry)) {
             lastEntry = entry.id();
             pendingRecords.addAll(entry.records());
-            if (!isFullImage) entries.add(new RecentEntries.Entry(index, entry.records()));
+            if (!isFullImage) entries.add(new RecentEntries.Entry(index, LogEntry.encodedRecords(bytes)));
+            entryBytes += bytes.length;
         } else {
             LOG.warn(
                     "ignored metadata entry {} at index {}: it was based on {}, but the last applied entry is {}",
@@ -144,7 +147,7 @@ final class MetadataLoader implements MetadataLog.Reader {
     private void applyPending() {
         if (lastReadIndex == image.index()) return;
         image = image.after(pendingRecords, lastReadIndex);
-        if (pendingRecords.size() > MAX_PENDING_RECORDS) {
+        if (entryBytes > RecentEntries.maxBytes(image)) {
             isFullImage = true;
             entries.clear();
         }
@@ -156,6 +159,7 @@ final class MetadataLoader implements MetadataLog.Reader {
                 new Applied(image, lastEntry, List.copyOf(dropped), isFullImage ? null : List.copyOf(entries)));
         dropped.clear();
         entries.clear();
+        entryBytes = 0;
         isFullImage = false;
         publishedIndex = image.index();
     }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -46,6 +47,7 @@ public final class Quorum implements AutoCloseable {
     private final String clusterId;
     private final Loop quorumLoop;
     private final Clock clock;
+    private final Executor threads;
     private final MetadataCache metadataCache;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> diverged = new CompletableFuture<>();
@@ -68,7 +70,8 @@ public final class Quorum implements AutoCloseable {
     /// This node's own Raft log, while it is a voter, with the controller and the recent entries on top of it.
     private record LocalLog(MetadataLog log, LocalController localController, RecentEntries recentEntries) {}
 
-    private Quorum(Controller controller, String clusterId, Loop quorumLoop, Clock clock) {
+    private Quorum(Controller controller, String clusterId, Loop quorumLoop, Clock clock, Executor threads) {
+        this.threads = threads;
         this.controller = controller;
         this.clusterId = clusterId;
         this.quorumLoop = quorumLoop;
@@ -100,7 +103,7 @@ public final class Quorum implements AutoCloseable {
     /// The same as [#start], but does not wait until this node is the leader.
     static Quorum open(MetadataLog log, Controller controller, String clusterId, Loop quorumLoop, Clock clock)
             throws IOException {
-        var quorum = new Quorum(controller, clusterId, quorumLoop, clock);
+        var quorum = new Quorum(controller, clusterId, quorumLoop, clock, quorumLoop);
         try {
             quorum.attachLog(log);
             return quorum;
@@ -133,7 +136,7 @@ public final class Quorum implements AutoCloseable {
     public static Quorum open(QuorumContext context, Controller controller, Loop quorumLoop, Clock clock)
             throws IOException {
         if (quorumLoop.inEventLoop()) throw new IllegalStateException("a quorum must not be started on an event loop");
-        var quorum = new Quorum(controller, context.clusterId(), quorumLoop, clock);
+        var quorum = new Quorum(controller, context.clusterId(), quorumLoop, clock, context.storage());
         var quorumPeers = new QuorumPeers(quorum, context, quorumLoop, clock, quorum.metadataCache);
         quorum.peers = quorumPeers;
         try {
@@ -262,6 +265,18 @@ public final class Quorum implements AutoCloseable {
         return localLog == null ? null : localLog.log().state();
     }
 
+    /// Workers do not wait for each other.
+    ImageWorker newWorker() {
+        return new ImageWorker(quorumLoop, threads);
+    }
+
+    /// The image of this node's own Raft log; empty when it is not a voter. Runs on the quorum loop.
+    ClusterImage imageOfLog() {
+        return localLog == null
+                ? ClusterImage.EMPTY
+                : localLog.localController().committedImage();
+    }
+
     Clock clock() {
         return clock;
     }
@@ -275,7 +290,9 @@ public final class Quorum implements AutoCloseable {
     /// event loop.
     void attachLog(MetadataLog log) throws IOException {
         var opened = new LocalLog(
-                log, new LocalController(log, controller, quorumLoop, clock, this::publish), new RecentEntries());
+                log,
+                new LocalController(log, controller, quorumLoop, clock, newWorker(), this::publish),
+                new RecentEntries());
         log.start(new MetadataLoader(new LogListener(opened)));
         open = log;
         if (isClosing) log.close();
@@ -340,8 +357,9 @@ public final class Quorum implements AutoCloseable {
             runOnQuorumLoop(() -> {
                 long index = applied.image().index();
                 if (applied.entries() == null && SkippedEpochs.haveDiverged(image(), applied.image())) onDiverged();
+                long maxBytes = RecentEntries.maxBytes(applied.image());
                 if (applied.entries() == null) source.recentEntries().reset(index);
-                else applied.entries().forEach(source.recentEntries()::add);
+                else applied.entries().forEach(entry -> source.recentEntries().add(entry, maxBytes));
                 source.recentEntries().advance(index);
                 source.localController().onCommitted(applied);
             });

@@ -92,8 +92,10 @@ public final class QuorumPeers {
         this.quorumLoop = quorumLoop;
         this.clock = clock;
         this.metadataCache = metadataCache;
-        this.controllerLocator =
-                new ControllerLocator(context.nodeId(), context.peerAddresses()::others, this::isRaftLeader);
+        this.controllerLocator = new ControllerLocator(
+                context.nodeId(),
+                () -> ControllerLocator.searchOrder(context.peerAddresses().others(), quorum.image()),
+                this::isRaftLeader);
         this.peerChannels = new PeerChannels(context.channelFactory(), context.peerAddresses(), quorumLoop);
         this.processProbe = new ProcessProbe(quorumLoop, clock, peerChannels, this::onProcessEnded);
         this.controllerForwarder = new ControllerForwarder(
@@ -196,8 +198,9 @@ public final class QuorumPeers {
     }
 
     private void watchLeaderless(ElectionContext election) {
-        var query = new LogQuery(context.nodeId(), quorumLoop, peerChannels, election.reporter());
-        leaderless = new LeaderlessPartitions(quorumLoop, clock, election, query::ask, quorum::tryDecide);
+        var worker = quorum.newWorker();
+        var query = new LogQuery(context.nodeId(), quorumLoop, peerChannels, election.reporter(), worker);
+        leaderless = new LeaderlessPartitions(quorumLoop, clock, election, query::ask, quorum::tryDecide, worker);
         leaderless.onImage(metadataCache.newest());
     }
 
@@ -230,14 +233,15 @@ public final class QuorumPeers {
     }
 
     private void startBalancer(BalanceContext balance) {
-        var loadQuery = new LoadQuery(context.nodeId(), quorumLoop, peerChannels, balance.load());
+        var worker = quorum.newWorker();
+        var loadQuery = new LoadQuery(context.nodeId(), quorumLoop, peerChannels, balance.load(), worker);
         var reports = new ClusterBalancer.NodeReports(loadQuery::ask, absences);
         balancer = new ClusterBalancer(quorumLoop, clock, metadataCache, balance, reports, quorum::tryDecide);
         balancer.start();
-        diskQuotaMonitor =
-                new DiskQuotaMonitor(quorumLoop, metadataCache, loadQuery::ask, quorum::tryDecide, balance.metrics());
+        diskQuotaMonitor = new DiskQuotaMonitor(
+                quorumLoop, metadataCache, loadQuery::ask, quorum::tryDecide, balance.metrics(), worker);
         diskQuotaMonitor.onImage(metadataCache.newest());
-        elections = new DiskAwareElections(quorumLoop, metadataCache, loadQuery::ask, quorum::tryDecide);
+        elections = new DiskAwareElections(quorumLoop, metadataCache, loadQuery::ask, quorum::tryDecide, worker);
     }
 
     /// The moves that the controller would make; empty when it does not respond in time.

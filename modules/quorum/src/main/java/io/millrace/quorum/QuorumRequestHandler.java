@@ -4,7 +4,6 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerCommandCodec;
 import io.millrace.metadata.controller.ControllerResponseCodec;
 import io.millrace.metadata.controller.NodeCommand;
-import io.millrace.metadata.image.MetadataRecordCodec;
 import io.millrace.metadata.image.Node;
 import io.millrace.model.Clock;
 import io.millrace.model.Promise;
@@ -36,13 +35,13 @@ final class QuorumRequestHandler {
     private static final int MAX_WAIT_MS = 10_000;
 
     /// A long poll that waits for newer metadata.
-    private record WaitingFetch(
-            QuorumMessages.FetchMetadataRequest request, Promise<QuorumMessages.FetchMetadataResponse> response) {}
+    private record WaitingFetch(QuorumMessages.FetchMetadataRequest request, Promise<ByteBuffer> response) {}
 
     private final QuorumPeers peers;
     private final Quorum quorum;
     private final Loop quorumLoop;
     private final Clock clock;
+    private final FullImages fullImages;
     private final Set<WaitingFetch> waitingFetches = new LinkedHashSet<>();
 
     /// The nodes that fetch metadata from this one, by id.
@@ -56,6 +55,7 @@ final class QuorumRequestHandler {
         this.quorum = quorum;
         this.quorumLoop = quorumLoop;
         this.clock = clock;
+        this.fullImages = new FullImages(quorum::image, this::leaderOfImage, quorum.newWorker());
     }
 
     void registerHandlers(PeerServer server) {
@@ -128,14 +128,14 @@ final class QuorumRequestHandler {
 
     private Promise<ByteBuffer> handleFetch(QuorumMessages.FetchMetadataRequest request) {
         var update = updateSince(request);
-        if (update != null || request.maxWaitMs() <= 0)
-            return Promise.completed((update == null ? noUpdate() : update).encode());
+        if (update != null) return update;
+        if (request.maxWaitMs() <= 0) return Promise.completed(noUpdate());
         var waiting = new WaitingFetch(request, new Promise<>());
         waitingFetches.add(waiting);
         quorumLoop.schedule(Math.min(request.maxWaitMs(), MAX_WAIT_MS) * NS_PER_MS, () -> {
             if (waitingFetches.remove(waiting)) waiting.response().complete(noUpdate());
         });
-        return waiting.response().map(QuorumMessages.FetchMetadataResponse::encode);
+        return waiting.response();
     }
 
     /// The state of the metadata quorum if this node is the controller; otherwise only the id of the controller.
@@ -165,46 +165,44 @@ final class QuorumRequestHandler {
     /// same image, and get the same records: a new topic can have thousands.
     void completeWaitingFetches() {
         if (waitingFetches.isEmpty()) return;
-        var updates = new HashMap<Long, Optional<QuorumMessages.FetchMetadataResponse>>();
+        var updates = new HashMap<Long, Optional<Promise<ByteBuffer>>>();
         for (var waiting : List.copyOf(waitingFetches)) {
             var request = waiting.request();
             var update = updates.computeIfAbsent(request.afterIndex(), _ -> Optional.ofNullable(updateSince(request)));
             if (update.isPresent() && waitingFetches.remove(waiting))
-                waiting.response().complete(update.get());
+                update.get().thenAccept(bytes -> waiting.response().complete(bytes.duplicate()));
         }
     }
 
-    private QuorumMessages.FetchMetadataResponse noUpdate() {
+    private ByteBuffer noUpdate() {
         return new QuorumMessages.FetchMetadataResponse(
-                peers.controllerId(), QuorumMessages.UpdateKind.NONE, 0, QuorumMessages.FetchMetadataResponse.EMPTY);
+                        peers.controllerId(),
+                        QuorumMessages.UpdateKind.NONE,
+                        0,
+                        QuorumMessages.FetchMetadataResponse.EMPTY)
+                .encode();
     }
 
     /// The metadata since the caller's index; null when there is none. A node without a Raft log sends its whole
-    /// image, because its caller is still looking for the controller.
-    private QuorumMessages.@Nullable FetchMetadataResponse updateSince(QuorumMessages.FetchMetadataRequest request) {
+    /// image, because its caller is still looking for the controller. A large image takes longer than that search.
+    private @Nullable Promise<ByteBuffer> updateSince(QuorumMessages.FetchMetadataRequest request) {
         if (quorum.diverged().isDone()) return null;
         var recent = quorum.recentEntries();
+        if (recent == null && request.afterIndex() > 0 && ImageWorker.isLarge(quorum.image()))
+            return Promise.completed(noUpdate());
         if (request.afterIndex() >= (recent == null ? quorum.image().index() : recent.end())) return null;
-        if (recent == null) return fullImage();
+        if (recent == null) return fullImages.response();
         return recent.after(request.afterIndex())
                 .map(since -> new QuorumMessages.FetchMetadataResponse(
-                        peers.controllerId(),
-                        QuorumMessages.UpdateKind.RECORDS,
-                        since.index(),
-                        ByteBuffer.wrap(MetadataRecordCodec.encode(since.records()))))
-                .orElseGet(this::fullImage);
+                        peers.controllerId(), QuorumMessages.UpdateKind.RECORDS, since.index(), since.records()))
+                .map(response -> Promise.completed(response.encode()))
+                .orElseGet(fullImages::response);
     }
 
-    private QuorumMessages.FetchMetadataResponse fullImage() {
-        var image = quorum.image();
-        var snapshot = new ImageSnapshot(EntryId.NONE, image).encode();
+    private int leaderOfImage() {
         // the only voter is elected before it has read its log, and its image would seem to have gone back
         boolean isReplaying = !quorum.isController() && peers.isOnlyVoter();
-        return new QuorumMessages.FetchMetadataResponse(
-                isReplaying ? ControllerLocator.UNKNOWN : peers.controllerId(),
-                QuorumMessages.UpdateKind.IMAGE,
-                image.index(),
-                ByteBuffer.wrap(snapshot));
+        return isReplaying ? ControllerLocator.UNKNOWN : peers.controllerId();
     }
 
     /// Runs `work` on the quorum loop, and completes the promise on the event loop of the caller's connection.

@@ -1,38 +1,59 @@
 package io.millrace.quorum;
 
-import io.millrace.metadata.image.MetadataRecord;
+import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.MetadataRecordCodec;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
-/// Keeps the latest applied entries of the metadata log for the nodes that fetch them, up to a maximum number of
-/// records.
+/// Keeps the latest applied entries of the metadata log for the nodes that fetch them, up to a maximum size.
+/// A node that is further behind gets the whole image.
 ///
 /// Invariant: contains every applied entry with an index above `baseIndex`, up to `end`.
 final class RecentEntries {
 
-    private static final int MAX_RECORDS = 20_000;
+    private static final long MIN_BYTES = 1 << 20;
+    private static final long MAX_BYTES = 16 << 20;
 
-    /// @param index in the log
-    record Entry(long index, List<MetadataRecord> records) {}
+    /// Enough for three changes of a partition.
+    private static final long BYTES_PER_PARTITION = 128;
 
-    /// The records between an earlier image and the one at `index`.
-    record Since(long index, List<MetadataRecord> records) {}
+    /// What an entry takes in memory besides its records.
+    private static final int ENTRY_OVERHEAD_BYTES = 128;
+
+    /// @param index   in the log
+    /// @param records an encoded list
+    record Entry(long index, ByteBuffer records) {
+
+        int sizeBytes() {
+            return ENTRY_OVERHEAD_BYTES + records.remaining();
+        }
+    }
+
+    /// The encoded records between an earlier image and the one at `index`.
+    record Since(long index, ByteBuffer records) {}
 
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private long baseIndex;
     private long end;
-    private int records;
+    private long sizeBytes;
+
+    /// How much is kept in a cluster of this size.
+    static long maxBytes(ClusterImage image) {
+        return Math.min(
+                MAX_BYTES,
+                MIN_BYTES + BYTES_PER_PARTITION * image.partitionCounts().all());
+    }
 
     /// Appends an applied entry.
-    void add(Entry entry) {
+    void add(Entry entry, long maxBytes) {
         entries.add(entry);
         end = entry.index();
-        records += entry.records().size();
-        while (records > MAX_RECORDS) {
+        sizeBytes += entry.sizeBytes();
+        while (sizeBytes > maxBytes) {
             var oldest = entries.remove();
-            records -= oldest.records().size();
+            sizeBytes -= oldest.sizeBytes();
             baseIndex = oldest.index();
         }
     }
@@ -45,7 +66,7 @@ final class RecentEntries {
     /// Starts over, after a whole image has replaced the previous one.
     void reset(long index) {
         entries.clear();
-        records = 0;
+        sizeBytes = 0;
         baseIndex = index;
         end = index;
     }
@@ -58,8 +79,11 @@ final class RecentEntries {
     /// The records after the image at `index`; empty when they are not available any more.
     Optional<Since> after(long index) {
         if (index < baseIndex || index > end) return Optional.empty();
-        var since = new ArrayList<MetadataRecord>();
-        for (var entry : entries) if (entry.index() > index) since.addAll(entry.records());
-        return Optional.of(new Since(end, since));
+        var since = new ArrayList<ByteBuffer>();
+        for (var entry : entries.reversed()) {
+            if (entry.index() <= index) break;
+            since.add(entry.records());
+        }
+        return Optional.of(new Since(end, ByteBuffer.wrap(MetadataRecordCodec.concat(since.reversed()))));
     }
 }

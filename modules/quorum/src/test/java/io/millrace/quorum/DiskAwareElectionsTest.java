@@ -51,7 +51,8 @@ class DiskAwareElectionsTest {
                     queries++;
                     return Promise.completed(loads());
                 },
-                controller::tryDecide);
+                controller::tryDecide,
+                new ImageWorker(loop, loop));
         controller.execute(new CreateCluster("c"));
         for (int id = 1; id <= 3; id++) {
             controller.execute(new RegisterNode(id, new Uuid(id, 1), new Uuid(id, 2), "", List.of(), true));

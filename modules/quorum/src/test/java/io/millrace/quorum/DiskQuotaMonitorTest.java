@@ -67,7 +67,8 @@ class DiskQuotaMonitorTest {
                     return Promise.completed(Map.copyOf(loads));
                 },
                 this::tryDecide,
-                new GaugeMetrics());
+                new GaugeMetrics(),
+                new ImageWorker(loop, loop));
     }
 
     /// The current gauges by name and label.

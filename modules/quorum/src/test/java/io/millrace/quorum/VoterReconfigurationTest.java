@@ -23,7 +23,8 @@ class VoterReconfigurationTest {
         var reader = new RecordingReader(loop);
         log.start(reader);
         new SimulatedMetadataLog(agreement, 2).start(new RecordingReader(loop));
-        var controller = new LocalController(log, new Controller(new PermissiveConfigSchema()), loop, loop, _ -> {});
+        var controller = new LocalController(
+                log, new Controller(new PermissiveConfigSchema()), loop, loop, new ImageWorker(loop, loop), _ -> {});
         controller.startTerm(1);
         try (var loops = EventLoopGroup.start(1, new RealClock(), NetLimits.defaults(), Metrics.NONE);
                 var channels =

@@ -29,7 +29,7 @@ public final class UnreadableRecordException extends RuntimeException {
                 true);
     }
 
-    UnreadableRecordException(String message, Throwable cause) {
+    public UnreadableRecordException(String message, Throwable cause) {
         super(message, cause);
         this.isOfNewerRelease = false;
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.ConfigUnset;
+import io.millrace.metadata.image.MetadataRecord.FeatureLevelSet;
 import io.millrace.metadata.image.MetadataRecord.NodeRegistered;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
 import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
@@ -18,6 +19,7 @@ import io.millrace.metadata.image.MetadataRecord.TopicDeleted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -190,5 +192,62 @@ class ClusterImageTest {
                 new ProducerIdsAllocated(1, 0))) {
             assertThrows(IllegalArgumentException.class, () -> twoTopics.after(List.of(wrong), 8), wrong::toString);
         }
+    }
+
+    @Test
+    void theCountsOfPartitionsFollowEveryChange() {
+        var cluster = new RandomCluster(1);
+        for (int i = 0; i < 500; i++) {
+            cluster.step();
+            var all = cluster.image().topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .toList();
+            int leaderless =
+                    (int) all.stream().filter(state -> !state.hasLeader()).count();
+            int reassigning =
+                    (int) all.stream().filter(PartitionState::isReassigning).count();
+            assertEquals(
+                    new PartitionCounts(all.size(), leaderless, reassigning),
+                    cluster.image().partitionCounts());
+        }
+    }
+
+    @Test
+    void replicasKeepTheirIdsWhetherTheyArePackedOrNot() {
+        for (var ids : List.of(List.of(0), List.of(3, 0, 1, 65_534), List.of(1, 65_535), List.of(1, 2, 3, 4, 5))) {
+            var replicas = PartitionState.ofReplicas(ids).replicas();
+            assertEquals(ids, replicas);
+            assertEquals(ids.hashCode(), replicas.hashCode());
+            assertTrue(replicas.containsAll(ids));
+            assertFalse(replicas.contains(PartitionState.NO_LEADER));
+        }
+    }
+
+    @Test
+    void theHashOfLargeClustersCoversEveryFieldOfAPartition() {
+        var one = List.of(1);
+        var none = List.<Integer>of();
+        var states = List.of(
+                new PartitionState(none, none, none, 0, 0, 0),
+                new PartitionState(one, none, none, 0, 0, 0),
+                new PartitionState(none, one, none, 0, 0, 0),
+                new PartitionState(none, none, one, 0, 0, 0),
+                new PartitionState(none, none, none, 1, 0, 0),
+                new PartitionState(none, none, none, 0, 1, 0),
+                new PartitionState(none, none, none, 0, 0, 1),
+                new PartitionState(none, none, none, 0, 0, 0, new ReplicaMove(one, none)),
+                new PartitionState(none, none, none, 0, 0, 0, new ReplicaMove(one, one)),
+                new PartitionState(none, none, none, 0, 0, 0, ReplicaMove.NONE, new Verification(one, none, -1)),
+                new PartitionState(none, none, none, 0, 0, 0, ReplicaMove.NONE, new Verification(none, one, -1)),
+                new PartitionState(none, none, none, 0, 0, 0, ReplicaMove.NONE, new Verification(none, none, 0)));
+        var level = new FeatureLevelSet(ClusterLevel.FEATURE, ClusterLevel.LARGE_CLUSTERS.number());
+        var hashes = states.stream()
+                .map(state -> twoTopics
+                        .after(List.of(level, new PartitionChanged(ORDERS, 0, state)), 8)
+                        .hash())
+                .toList();
+
+        assertEquals(states.size(), Set.copyOf(hashes).size());
+        assertEquals(2720362886520974916L, hashes.getLast(), "nodes of different releases compare this hash");
     }
 }

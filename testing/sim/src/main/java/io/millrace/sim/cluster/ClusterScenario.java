@@ -51,7 +51,11 @@ public enum ClusterScenario {
     /// Clusters come back from their object store after disasters, with stale disks and incomplete copies of it.
     RESTORES,
     /// Of five nodes, one or two are only controllers, and two are only brokers.
-    ROLES;
+    ROLES,
+
+
+    /// Thirty nodes balance themselves. Most are no voters, and the quorum computes on other threads than its loop.
+    LARGE;
 
     /// The name on the command line.
     public String option() {

@@ -67,6 +67,10 @@ public final class ClusterSimulation implements Simulation {
             ClusterScenario.FIXED, ClusterScenario.REASSIGNMENTS, ClusterScenario.REMOVALS, ClusterScenario.DISKS);
 
     private static final int MIN_COPIES = 3;
+    private static final int LARGE_SIZE = 30;
+
+    /// So many sequences of faults run at once in a large cluster, since few faults hit a voter or a leader.
+    private static final int LARGE_FAULT_SEQUENCES = 4;
 
     private final SimulationContext simulation;
     private final SplittableRandom random;
@@ -80,7 +84,7 @@ public final class ClusterSimulation implements Simulation {
     private final boolean hasQueue;
     private final boolean hasRollbacks;
     private final @Nullable TieringRun tiering;
-    private int nextClientHost = FIRST_CLIENT_HOST;
+    private int nextClientHost;
 
     /// @param trace receives a line for each event of interest; null for none
     public ClusterSimulation(long seed, @Nullable Consumer<String> trace) {
@@ -102,8 +106,8 @@ public final class ClusterSimulation implements Simulation {
         this.hasQueue = spec == null ? scenario == ClusterScenario.QUEUES : spec.mix() == TieredWorkloads.Mix.QUEUE;
         this.changesClocks = hasExpiry ? random.nextBoolean() : !hasQueue && scenario != ClusterScenario.DELAYS;
         this.simulation = new SimulationContext(random.split(), trace);
-        int size =
-                spec != null ? spec.nodeCount() : random.nextInt(5) == 0 || HAVE_FIVE_NODES.contains(scenario) ? 5 : 3;
+        int size = spec != null ? spec.nodeCount() : drawSize();
+        this.nextClientHost = Math.max(FIRST_CLIENT_HOST, size + 1);
         var serverSettings = new HashMap<>(SETTINGS);
         if (isBalanced()) serverSettings.putAll(BALANCE_SETTINGS);
 
@@ -131,7 +135,14 @@ public final class ClusterSimulation implements Simulation {
         simulation.setObserver(invariantChecker);
         this.nemesis = new Nemesis(
                 simulation, nodes, invariantChecker, random.split(), changesClocks, spec != null && spec.isHurried());
-        this.faultPhaseMs = spec != null ? spec.faultPhaseMs() : 5_000 + random.nextInt(hasQueue ? 20_000 : 55_000);
+        this.faultPhaseMs = spec != null
+                ? spec.faultPhaseMs()
+                : 5_000 + random.nextInt(hasQueue || size == LARGE_SIZE ? 20_000 : 55_000);
+    }
+
+    private int drawSize() {
+        if (scenario == ClusterScenario.LARGE) return LARGE_SIZE;
+        return random.nextInt(5) == 0 || HAVE_FIVE_NODES.contains(scenario) ? 5 : 3;
     }
 
     @Override
@@ -164,6 +175,7 @@ public final class ClusterSimulation implements Simulation {
         workloads.forEach(Workload::start);
         if (hasRollbacks) new DiskRollbacks(nodes, invariantChecker, random.split()).start();
         nemesis.start();
+        if (scenario == ClusterScenario.LARGE) for (int i = 1; i < LARGE_FAULT_SEQUENCES; i++) nemesis.startFaults();
         if (scenario == ClusterScenario.DISKS)
             new SecondDiskFaults(simulation, nodes, invariantChecker, random.split(), faultPhaseMs).start();
         if (random.nextBoolean()) nodes.forEach(node -> new FileFaults(node, random.split(), faultPhaseMs).start());
@@ -229,7 +241,9 @@ public final class ClusterSimulation implements Simulation {
     }
 
     private boolean isBalanced() {
-        return scenario == ClusterScenario.GROWTH || scenario == ClusterScenario.REMOVALS;
+        return scenario == ClusterScenario.GROWTH
+                || scenario == ClusterScenario.REMOVALS
+                || scenario == ClusterScenario.LARGE;
     }
 
     @Override

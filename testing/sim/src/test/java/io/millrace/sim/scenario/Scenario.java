@@ -56,6 +56,12 @@ enum Scenario {
             new ClusterSimulation(ClusterScenario.GROWTH, seed, trace).run();
         }
     },
+    LARGE {
+        @Override
+        void run(long seed, @Nullable Consumer<String> trace) {
+            new ClusterSimulation(ClusterScenario.LARGE, seed, trace).run();
+        }
+    },
     REMOVALS {
         @Override
         void run(long seed, @Nullable Consumer<String> trace) {
