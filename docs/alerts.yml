@@ -105,8 +105,7 @@ groups:
           summary: "the p99 of produce requests to {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           action: "Check the disk, and millrace_loop_utilisation_percent."
 
-      # A node exports the lag of the first 10,000 committed offsets (one for each group and partition). The others have
-      # no lag metrics, and the node logs that.
+      # Beyond 10,000 series on a node, the other partitions of a group share one series without topic and partition.
       - alert: MillraceGroupFallsBehind
         expr: max by (group, topic) (millrace_group_lag_seconds) > 300
         for: 10m

@@ -4,7 +4,7 @@ import struct
 import time
 from typing import NamedTuple
 
-PRODUCE, FETCH, LIST_OFFSETS, METADATA = 0, 1, 2, 3
+PRODUCE, FETCH, LIST_OFFSETS, METADATA, OFFSET_COMMIT, JOIN_GROUP, SYNC_GROUP = 0, 1, 2, 3, 8, 11, 14
 CREATE_TOPICS, DELETE_TOPICS, INCREMENTAL_ALTER_CONFIGS, ALTER_REASSIGNMENTS, DESCRIBE_QUORUM = 19, 20, 44, 45, 55
 NOT_LEADER, TOPIC_ALREADY_EXISTS = 6, 36
 
@@ -112,6 +112,25 @@ class Connection:
 
         return r.values_by_partition(partition)
 
+    def commit(self, group, topic, partitions, offset):
+        """Commits the offset in each partition, for a group without members. Returns whether that succeeded."""
+        offsets = [struct.pack(">iq", partition, offset) + _string("") for partition in partitions]
+        r = self._call(OFFSET_COMMIT, 5, _string(group) + struct.pack(">ih", -1, 0) + _one_topic(topic, offsets))
+        r.take("i")
+        return len(r.values_by_partition(lambda: (*r.take("ih"), None))) == len(offsets)
+
+    def join(self, group, topic, partitions):
+        """Becomes the only member of a classic group, for half an hour. Returns whether that succeeded."""
+        subscription = _bytes(bytes(2) + _array([_string(topic)]) + _bytes(b""))
+        r = self._call(JOIN_GROUP, 2, _string(group) + struct.pack(">iih", 1_800_000, 60_000, 0)
+                       + _string("consumer") + _array([_string("range") + subscription]))
+        (_throttle, error, generation), _assignor, member = r.take("ihi"), r.string(), _string(r.string())
+        if error:
+            return False
+        assignment = _bytes(bytes(2) + _one_topic(topic, [struct.pack(">i", p) for p in partitions]) + _bytes(b""))
+        body = _string(group) + struct.pack(">i", generation) + member + _array([member + assignment])
+        return self._call(SYNC_GROUP, 0, body).take("h") == 0
+
     def controller(self):
         """The id of the node that leads the metadata quorum, or None."""
         name = b"__cluster_metadata"
@@ -180,6 +199,10 @@ class _Reader:
 
 def _string(text):
     return struct.pack(">h", len(text.encode())) + text.encode()
+
+
+def _bytes(data):
+    return struct.pack(">i", len(data)) + data
 
 
 def _array(items):

@@ -98,6 +98,11 @@ public final class PrometheusMetrics implements Metrics {
         clientSamples = read;
     }
 
+    @Override
+    public int maxSeries() {
+        return MetricFamily.MAX_METRICS;
+    }
+
     /// Reads all metrics, on the calling thread.
     MetricSnapshots scrape() {
         registerJvmMetrics();

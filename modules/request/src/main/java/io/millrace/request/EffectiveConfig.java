@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Resolves the effective settings of this broker, of topics and of groups, with the source of each value. Dynamic
@@ -107,9 +108,16 @@ public final class EffectiveConfig {
     /// @param overrides the settings of the topic itself
     /// @param replicas  its replication factor, which determines the default of `min.insync.replicas`
     public List<DescribedSetting> describeTopic(ClusterImage image, Map<String, String> overrides, int replicas) {
+        return describeTopic(image, overrides, replicas, _ -> true);
+    }
+
+    /// The same for the settings whose names are wanted.
+    public List<DescribedSetting> describeTopic(
+            ClusterImage image, Map<String, String> overrides, int replicas, Predicate<String> isWanted) {
         var layers = layers(image);
         var described = withBothDurabilities(overrides);
         return TopicSettings.ALL.stream()
+                .filter(key -> isWanted.test(key.name()))
                 .map(key -> key.equals(TopicSettings.MIN_INSYNC_REPLICAS)
                         ? withDefault(layers.describeTopic(key, described), key.name(), defaultMinInSync(replicas))
                         : layers.describeTopic(key, described))

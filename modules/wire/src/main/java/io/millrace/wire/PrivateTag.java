@@ -34,12 +34,16 @@ public enum PrivateTag {
     REDRIVE_CHECK(20_002),
     REDRIVE_ADDRESSEES(20_012),
     REDRIVE_FORMER_ID(20_023),
+    TOPIC_OVERVIEW(20_080),
+    REPLICA_COUNTS(20_081),
 
     // ListGroups, DescribeGroups, OffsetFetch
     GROUP_POSITIONS(20_000),
     OWN_OFFSET(20_024),
     GENERATION(20_043),
     OTHER_READERS(20_050),
+    /// The name of a topic. Groups that neither subscribe to it nor have offsets in it may be left out of the list.
+    READERS_OF(20_082),
 
     // ShareFetch, ShareAcknowledge
     LEASE(20_000),

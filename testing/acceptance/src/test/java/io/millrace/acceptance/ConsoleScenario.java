@@ -111,6 +111,14 @@ class ConsoleScenario {
     }
 
     @Test
+    void aLongTableHasPages(BrokerProcess broker) {
+        open(broker, "#/topics/" + TestTopics.create(broker, "wide", 101) + "/partitions");
+        browser.awaitText(".pager", "1 to 100 of 101");
+        browser.clickText("Next");
+        browser.awaitText(".pager", "101 to 101 of 101");
+    }
+
+    @Test
     void aQueueIsPurgedAndDeleted(BrokerProcess broker) {
         new QueuePageSteps(browser, broker).aQueueIsPurgedAndDeleted();
     }

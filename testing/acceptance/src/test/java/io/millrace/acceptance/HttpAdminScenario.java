@@ -58,6 +58,31 @@ class HttpAdminScenario {
         }
     }
 
+    @Test
+    void listsHavePagesAndTheFiguresOfEachObject() {
+        try (var broker = BrokerProcess.start(Map.of())) {
+            var api = HttpApi.of(broker);
+            for (var name : List.of("a", "b", "c"))
+                api.expect(201, "POST", "queues", "{\"name\": \"%s\", \"num_partitions\": 2}".formatted(name));
+            for (var topic : List.of("b", "b", "c", "dlq.c"))
+                api.expect(201, "POST", "topics/" + topic + "/messages", "{\"value\": 1}");
+
+            assertEquals("[0,2,1]", values(api.get("queues").at("/queues"), "ready"));
+            assertEquals("[0,0,1]", values(api.get("queues").at("/queues"), "dead"));
+            assertEquals("[2]", values(api.get("topics/b/consumers").at("/groups"), "lag"));
+            Map.of("topics", "/topics/0/name", "queues", "/queues/0/name", "consumer-groups", "/groups/0/group_id")
+                    .forEach((list, name) -> {
+                        var page = api.get(list + "?after=a&max=1");
+                        assertEquals("b", page.at(name).asText());
+                        assertTrue(page.at("/more").asBoolean());
+                        assertTrue(api.get(list + "?after=b").at("/more").isMissingNode());
+                        api.expect(400, "GET", list + "?max=0", "");
+                    });
+            assertEquals("[2,1]", values(api.get("topics?names=dlq.a,missing,c").at("/topics"), "num_partitions"));
+            assertTrue(api.get("topics?sizes=false").at("/topics/0/size_bytes").isNull());
+        }
+    }
+
     /// A change of settings and partitions is refused as a whole.
     @Test
     void aRefusedChangeChangesNothing() {

@@ -13,6 +13,7 @@ import io.millrace.request.EffectiveConfig;
 import io.millrace.request.RequestContext;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -94,7 +95,10 @@ public final class DescribeConfigsHandler
         }
         var topicConfigs = context.image().config(ConfigResource.topic(name));
         int replicas = topic.get().partitions().getFirst().original().size();
-        return described(request, resource, configs.describeTopic(context.image(), topicConfigs, replicas));
+        return described(
+                request,
+                resource,
+                configs.describeTopic(context.image(), topicConfigs, replicas, wantedNames(resource)));
     }
 
     private DescribeConfigsResult broker(
@@ -124,16 +128,19 @@ public final class DescribeConfigsHandler
 
     private static DescribeConfigsResult described(
             DescribeConfigsRequestData request, DescribeConfigsResource resource, List<DescribedSetting> settings) {
-        var keys = resource.configurationKeys();
-        var names = keys == null || keys.isEmpty() ? null : new HashSet<>(keys);
+        var isWanted = wantedNames(resource);
         return new DescribeConfigsResult()
                 .setResourceType(resource.resourceType())
                 .setResourceName(resource.resourceName())
                 .setConfigs(settings.stream()
-                        .filter(setting ->
-                                names == null || names.contains(setting.key().name()))
+                        .filter(setting -> isWanted.test(setting.key().name()))
                         .map(setting -> entry(request, resource, setting))
                         .toList());
+    }
+
+    private static Predicate<String> wantedNames(DescribeConfigsResource resource) {
+        var keys = resource.configurationKeys();
+        return keys == null || keys.isEmpty() ? _ -> true : new HashSet<>(keys)::contains;
     }
 
     private static DescribeConfigsResourceResult entry(

@@ -2,11 +2,14 @@ package io.millrace.broker.admin;
 
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.Topic;
+import io.millrace.model.access.Operation;
 import io.millrace.request.AuthorizedOperations;
 import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.ReachableNodes;
 import io.millrace.request.RequestContext;
 import io.millrace.wire.PrivateTag;
+import io.millrace.wire.ReplicaCounts;
+import io.millrace.wire.TopicOverviewField;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -41,12 +44,38 @@ final class MetadataResponseBuilder {
                 : ReachableNodes.of(context);
     }
 
-    /// All topics.
+    /// All topics that the client may describe. Removing the others later would take quadratic time.
     MetadataResponseData allTopics() {
-        return response(context.image().readableTopics().stream()
+        boolean isOverview = TopicOverviewField.isRequested(request);
+        var response = response(context.image().readableTopics().stream()
+                .filter(this::isVisible)
                 .sorted(Comparator.comparing(Topic::name))
-                .map(this::existingTopic)
+                .map(isOverview ? this::overview : this::existingTopic)
                 .toList());
+        return PrivateTag.REPLICA_COUNTS.isIn(request) ? countReplicas().addTo(response) : response;
+    }
+
+    private boolean isVisible(Topic topic) {
+        return context.access().allowsForTopic(Operation.DESCRIBE, topic.name());
+    }
+
+    private MetadataResponseTopic overview(Topic topic) {
+        var partitions = new ArrayList<MetadataResponsePartition>(1);
+        for (int i = 0; i < topic.partitions().size(); i++) {
+            var state = topic.partitions().get(i);
+            if (i == 0
+                    || reachableNodes.leader(state) < 0
+                    || state.inSync().size() < state.replicas().size()) partitions.add(partition(i, state));
+        }
+        return TopicOverviewField.withPartitionCount(topic.partitions().size(), withPartitions(topic, partitions));
+    }
+
+    private ReplicaCounts countReplicas() {
+        var counts = new ReplicaCounts();
+        for (var topic : context.image().readableTopics())
+            if (isVisible(topic))
+                for (var state : topic.partitions()) counts.add(reachableNodes.leader(state), state.replicas());
+        return counts;
     }
 
     /// The topics in the request, each once.
@@ -75,7 +104,8 @@ final class MetadataResponseBuilder {
                                     ? null
                                     : broker.node().rack()));
         }
-        var collection = new MetadataResponseTopicCollection(topics.size());
+        // With the exact size, the last topic would make it grow. That takes quadratic time for numbered names.
+        var collection = new MetadataResponseTopicCollection(2 * topics.size());
         for (var topic : topics) {
             boolean includeOperations = request.includeTopicAuthorizedOperations() && topic.name() != null;
             collection.mustAdd(topic.setTopicAuthorizedOperations(
@@ -129,6 +159,10 @@ final class MetadataResponseBuilder {
         for (int i = 0; i < topic.partitions().size(); i++) {
             partitions.add(partition(i, topic.partitions().get(i)));
         }
+        return withPartitions(topic, partitions);
+    }
+
+    private static MetadataResponseTopic withPartitions(Topic topic, List<MetadataResponsePartition> partitions) {
         return new MetadataResponseTopic()
                 .setName(topic.name())
                 .setTopicId(topic.id())

@@ -177,10 +177,14 @@ public final class GroupCoordinator
                 var groups = coordinator.stateMachine();
                 if (groups == null) continue;
                 coordinated.add(groups);
-                sources.add(reader -> groups.forEachOffset(
-                        lagMonitors.of(shard)::mayMeasure,
-                        (group, topic, partition, offset) ->
-                                reader.onOffset(group, topic, partition, offset.offset(), 0)));
+                for (var id : groups.groupIds())
+                    sources.add(reader -> {
+                        if (lagMonitors.of(shard).mayMeasure(id))
+                            groups.forEachOffset(
+                                    id,
+                                    (group, topic, partition, offset) ->
+                                            reader.onOffset(group, topic, partition, offset.offset(), 0));
+                    });
             }
             lagMonitors.of(shard).startRound(sources);
             progress.refresh(coordinated);

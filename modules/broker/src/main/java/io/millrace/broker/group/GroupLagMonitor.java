@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +40,11 @@ import org.slf4j.LoggerFactory;
 ///
 /// # Limits
 ///
-/// A node measures at most [#MAX_MEASURED_OFFSETS] committed offsets (one per group and partition), first come,
-/// first served. The others have no gauges, and each monitor logs one warning about them. A round looks up at most
+/// A committed offset gets gauges of its own while the node has fewer than [#MAX_MEASURED_OFFSETS]. The other
+/// offsets of a group share one pair: the sum of their lags, and the age in the partition with the largest lag.
+/// Only groups beyond the heap's budget for series have no gauges, and each monitor logs one warning about them.
+///
+/// A round looks up at most
 /// [#MAX_LOOKUPS_PER_ROUND] timestamps. The remaining offsets keep their last timestamp and come first in the next
 /// round. Rounds never overlap.
 final class GroupLagMonitor {
@@ -50,6 +54,12 @@ final class GroupLagMonitor {
 
     /// Of these, so many may be in the object store, for the partitions of each loop: each downloads megabytes.
     static final int MAX_DOWNLOADS_PER_ROUND = 2;
+
+    /// After so many sources and offsets, the loop handles requests.
+    private static final int SLICE_SIZE = 2_000;
+
+    /// On average. Sums of more offsets keep their values for some rounds.
+    private static final int SUMMED_OFFSETS_PER_ROUND = 10_000;
 
     private static final long READ_FAILED = Long.MIN_VALUE;
     private static final long POSTPONED = Long.MIN_VALUE + 1;
@@ -83,6 +93,14 @@ final class GroupLagMonitor {
     /// How many of [#lags] each group has.
     private final Map<String, Integer> countsByGroup = new HashMap<>();
 
+    /// The gauges of the sums, by group.
+    private final Map<String, PartitionLag> summed = new LinkedHashMap<>();
+
+    /// Null unless the current round computes them.
+    private @Nullable LagSums sums;
+
+    private long nextSummingRound;
+    private int sliceSize;
     private long round;
     private boolean isRoundRunning;
     private long skipped;
@@ -90,7 +108,7 @@ final class GroupLagMonitor {
 
     /// @param starts         the first offsets of partitions on other nodes
     /// @param ends           the ends of partitions on other nodes
-    /// @param measuredOnNode how many offsets have gauges; shared by all loops
+    /// @param measuredOnNode how many offsets and sums have gauges; shared by all loops
     GroupLagMonitor(
             Shards shards,
             Shard shard,
@@ -116,48 +134,79 @@ final class GroupLagMonitor {
         isRoundRunning = true;
         round++;
         skipped = 0;
-        readNextSource(List.copyOf(sources).iterator());
+        if (round >= nextSummingRound) sums = new LagSums();
+        readSlice(List.copyOf(sources).iterator());
     }
 
-    /// Whether a source has to read the offsets of a group. There may be millions for which there are no gauges.
+    /// Whether a source has to read the offsets of a group. There may be millions that only count in sums.
     boolean mayMeasure(String group) {
-        // a round reads on until it has skipped an offset, for the warning
-        return skipped == 0 || countsByGroup.containsKey(group);
+        return sums != null || countsByGroup.containsKey(group);
     }
 
     void removeAll() {
         List.copyOf(lags.values()).forEach(this::remove);
+        List.copyOf(summed.values()).forEach(this::removeSum);
     }
 
-    /// Reads one source per event loop iteration, so that requests are handled in between.
-    private void readNextSource(Iterator<? extends Source> sources) {
+    /// Reads one slice per event loop iteration, so that requests are handled in between.
+    private void readSlice(Iterator<? extends Source> sources) {
         if (!sources.hasNext()) {
+            exportSums();
             measureLags();
             return;
         }
-        sources.next().readOffsets(this::onOffset);
-        Shards.execute(shard, () -> readNextSource(sources));
+        for (sliceSize = 0; sliceSize < SLICE_SIZE && sources.hasNext(); sliceSize++)
+            sources.next().readOffsets(this::onOffset);
+        var measured = sums == null ? Promise.completed(true) : sums.measureSlice(shard, starts, ends);
+        measured.thenAccept(_ -> Shards.execute(shard, () -> readSlice(sources)));
     }
 
     private void onOffset(String group, String topic, int partition, long committedOffset, int finished) {
+        sliceSize++;
         var existing = shard.image().readableTopic(topic);
         if (existing.isEmpty() || existing.get().partition(partition).isEmpty()) return;
+        var sourceId = shard.image().sourceId(existing.get().id());
         var key = new PartitionLag.Key(group, topic, partition);
         var lag = lags.get(key);
         if (lag == null) {
-            if (!tryReserveGauge()) {
-                skipped++;
+            if (sums == null) return; // a sum may still include it
+            if (!tryReserveGauge(MAX_MEASURED_OFFSETS)) {
+                if (tryExportSum(group))
+                    sums.add(group, new PartitionId(sourceId, partition), committedOffset, finished);
+                else skipped++;
                 return;
             }
             lag = new PartitionLag(key, metrics);
             lags.put(key, lag);
             countsByGroup.merge(group, 1, Integer::sum);
         }
-        lag.onCommittedOffset(round, shard.image().sourceId(existing.get().id()), committedOffset, finished);
+        lag.onCommittedOffset(round, sourceId, committedOffset, finished);
     }
 
-    private boolean tryReserveGauge() {
-        return measuredOnNode.getAndUpdate(count -> Math.min(count + 1, MAX_MEASURED_OFFSETS)) < MAX_MEASURED_OFFSETS;
+    private boolean tryReserveGauge(int limit) {
+        return measuredOnNode.getAndUpdate(count -> count < limit ? count + 1 : count) < limit;
+    }
+
+    private boolean tryExportSum(String group) {
+        if (summed.containsKey(group)) return true;
+        if (!tryReserveGauge(metrics.maxSeries())) return false;
+        summed.put(group, new PartitionLag(PartitionLag.Key.ofSum(group), metrics));
+        return true;
+    }
+
+    private void exportSums() {
+        if (sums == null) return;
+        for (var lag : List.copyOf(summed.values())) {
+            var sum = sums.of(lag.key().group());
+            if (sum == null) removeSum(lag);
+            else sum.exportAs(lag);
+        }
+        nextSummingRound = round + Math.ceilDiv(sums.offsetCount() + skipped, SUMMED_OFFSETS_PER_ROUND);
+        sums = null;
+    }
+
+    private List<PartitionLag> exported() {
+        return Stream.concat(lags.values().stream(), summed.values().stream()).toList();
     }
 
     /// Removes the gauges of deleted offsets and reads the lag of the others from their partitions.
@@ -168,7 +217,7 @@ final class GroupLagMonitor {
                 .flatMap(this::askLeaders)
                 .thenAccept(measured -> {
                     measured.forEach(PartitionLag::onMeasured);
-                    for (var lag : lags.values()) {
+                    for (var lag : exported()) {
                         if (lag.needsTimestamp()) awaitingTimestamp.add(lag);
                         else awaitingTimestamp.remove(lag);
                     }
@@ -221,7 +270,7 @@ final class GroupLagMonitor {
                 else lag.onTimestamp(lag.measurement().firstUncommitted(), timeMs);
             });
             long nowMs = clock.wallMs();
-            lags.values().forEach(lag -> lag.updateSeconds(nowMs));
+            exported().forEach(lag -> lag.updateSeconds(nowMs));
             isRoundRunning = false;
         });
     }
@@ -320,6 +369,15 @@ final class GroupLagMonitor {
     private void remove(PartitionLag lag) {
         lags.remove(lag.key());
         countsByGroup.computeIfPresent(lag.key().group(), (_, count) -> count == 1 ? null : count - 1);
+        release(lag);
+    }
+
+    private void removeSum(PartitionLag lag) {
+        summed.remove(lag.key().group());
+        release(lag);
+    }
+
+    private void release(PartitionLag lag) {
         awaitingTimestamp.remove(lag);
         measuredOnNode.decrementAndGet();
         lag.removeGauges(metrics);
@@ -328,8 +386,6 @@ final class GroupLagMonitor {
     private void warnAboutSkipped() {
         if (skipped == 0 || hasWarned) return;
         hasWarned = true;
-        LOG.warn(
-                "this node has more than {} committed offsets of groups: the others have no lag metrics",
-                MAX_MEASURED_OFFSETS);
+        LOG.warn("this node has room for {} series of lags: further groups have no lag metrics", metrics.maxSeries());
     }
 }

@@ -5,9 +5,11 @@ import io.millrace.coordinator.group.state.GroupResponse;
 import io.millrace.coordinator.group.state.GroupResponse.Listed;
 import io.millrace.coordinator.group.state.GroupResponse.Refused;
 import io.millrace.model.Promise;
+import io.millrace.model.access.Operation;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.RequestContext;
 import io.millrace.request.coordinator.GroupErrorMapping;
+import io.millrace.wire.PrivateTag;
 import java.util.HashSet;
 import java.util.List;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -28,8 +30,20 @@ public final class ListGroupsHandler implements ApiHandler<ListGroupsRequestData
     public Promise<ListGroupsResponseData> handle(RequestContext context, ListGroupsRequestData request) {
         var states = new HashSet<>(request.statesFilter());
         var types = new HashSet<>(request.typesFilter());
-        return groups.submitToAll(context.shard(), token -> new ListAll(token, states, types))
-                .map(results -> response(context, results));
+        var access = context.access();
+        var topic = PrivateTag.READERS_OF
+                .findText(request)
+                .filter(name -> access.allowsForTopic(Operation.DESCRIBE, name))
+                .orElse("");
+        return groups.submitToAll(context.shard(), token -> new ListAll(token, states, types, topic))
+                .map(results -> {
+                    var response = response(context, results);
+                    // the right to describe the cluster shows the names of groups, but not what they read
+                    if (!topic.isEmpty())
+                        response.groups()
+                                .removeIf(group -> !access.allowsForGroup(Operation.DESCRIBE, group.groupId()));
+                    return response;
+                });
     }
 
     private static ListGroupsResponseData response(RequestContext context, List<GroupResponse> results) {

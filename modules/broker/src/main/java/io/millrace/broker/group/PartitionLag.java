@@ -1,25 +1,33 @@
 package io.millrace.broker.group;
 
 import io.millrace.model.ConsumerLag;
+import io.millrace.model.PartitionId;
 import io.millrace.model.metrics.Metrics;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 
-/// The lag of one group in one partition, exported as two gauges. Used on the loop that coordinates the group.
+/// The lag of one group in one partition, or one of the [LagSums], exported as two gauges. Used on the loop that
+/// coordinates the group.
 final class PartitionLag {
 
     private static final String RECORDS = "millrace_group_lag_records";
     private static final String SECONDS = "millrace_group_lag_seconds";
     private static final String LIMIT_HELP =
-            " Exported for at most %,d committed offsets per node; the node logs a warning if there are more."
+            " Beyond %,d series on a node, one without topic and partition stands for a group's other partitions."
                     .formatted(GroupLagMonitor.MAX_MEASURED_OFFSETS);
     private static final long NO_OFFSET = -1;
     private static final long NO_TIMESTAMP = -1;
 
     record Key(String group, String topic, int partition) {
 
+        static Key ofSum(String group) {
+            return new Key(group, "", -1);
+        }
+
         private String[] labels() {
-            return new String[] {"group", group, "topic", topic, "partition", Integer.toString(partition)};
+            return new String[] {
+                "group", group, "topic", topic, "partition", partition < 0 ? "" : Integer.toString(partition)
+            };
         }
     }
 
@@ -30,12 +38,19 @@ final class PartitionLag {
     record Measurement(long firstUncommitted, long records) {
 
         static final Measurement NO_LAG = new Measurement(NO_OFFSET, 0);
+
+        static Measurement of(long committedOffset, int finished, long logStart, long highWatermark) {
+            long unfinished = highWatermark - committedOffset - finished;
+            return new Measurement(
+                    Math.max(committedOffset, logStart), ConsumerLag.ofUnfinished(unfinished, logStart, highWatermark));
+        }
     }
 
     private final Key key;
     private final AtomicLong records = new AtomicLong();
     private final AtomicLong seconds = new AtomicLong();
     private Uuid topicId = Uuid.ZERO_UUID;
+    private int partition;
     private long committedOffset;
     private int finished;
     private long lastRound;
@@ -48,6 +63,7 @@ final class PartitionLag {
 
     PartitionLag(Key key, Metrics metrics) {
         this.key = key;
+        this.partition = key.partition();
         metrics.gauge(RECORDS, "Records a group has not committed yet." + LIMIT_HELP, records::get, key.labels());
         metrics.gauge(
                 SECONDS,
@@ -71,14 +87,12 @@ final class PartitionLag {
     }
 
     int partition() {
-        return key.partition();
+        return partition;
     }
 
     /// The lag in a partition with these bounds.
     Measurement measure(long logStart, long highWatermark) {
-        long unfinished = highWatermark - committedOffset - finished;
-        return new Measurement(
-                Math.max(committedOffset, logStart), ConsumerLag.ofUnfinished(unfinished, logStart, highWatermark));
+        return Measurement.of(committedOffset, finished, logStart, highWatermark);
     }
 
     Measurement measurement() {
@@ -91,6 +105,13 @@ final class PartitionLag {
         this.topicId = topicId;
         committedOffset = offset;
         this.finished = finished;
+    }
+
+    /// Chooses the partition in which the age of a sum is looked up.
+    void takeAgeFrom(PartitionId source) {
+        if (!source.topicId().equals(topicId) || source.index() != partition) timestampOffset = NO_OFFSET;
+        topicId = source.topicId();
+        partition = source.index();
     }
 
     boolean isFromRound(long round) {

@@ -15,10 +15,14 @@ import java.util.Map;
 /// instance per event loop, for the groups that the loop coordinates.
 final class ShareGroupProgress {
 
+    /// More partitions take turns.
+    private static final int MAX_PARTITIONS_PER_REFRESH = 10_000;
+
     private final ShareStateStore states;
     private final Shard shard;
     private Map<SharePartition, SummaryResult.Found> latest = Map.of();
     private boolean isReading;
+    private int nextIndex;
 
     ShareGroupProgress(ShareStateStore states, Shard shard) {
         this.states = states;
@@ -36,11 +40,13 @@ final class ShareGroupProgress {
                     .forEach((id, topic) -> topic.partitions()
                             .forEach(partition -> partitions.add(new SharePartition(group, id, partition)))));
         isReading = true;
-        int count = Math.min(partitions.size(), GroupLagMonitor.MAX_MEASURED_OFFSETS);
-        states.summaries(shard, partitions.subList(0, count)).thenAccept(results -> {
+        int first = nextIndex < partitions.size() ? nextIndex : 0;
+        int end = Math.min(partitions.size(), first + MAX_PARTITIONS_PER_REFRESH);
+        nextIndex = end < partitions.size() ? end : 0;
+        states.summaries(shard, partitions.subList(first, end)).thenAccept(results -> {
             var found = new HashMap<SharePartition, SummaryResult.Found>();
-            results.forEach((partition, result) -> {
-                var known = result instanceof SummaryResult.Found now ? now : latest.get(partition);
+            partitions.forEach(partition -> {
+                var known = results.get(partition) instanceof SummaryResult.Found now ? now : latest.get(partition);
                 if (known != null && known.startOffset() != ShareState.UNKNOWN_OFFSET) found.put(partition, known);
             });
             latest = found;

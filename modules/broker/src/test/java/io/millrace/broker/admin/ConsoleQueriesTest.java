@@ -7,6 +7,8 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord.ConfigSet;
 import io.millrace.metadata.image.MetadataRecord.PartitionChanged;
+import io.millrace.metadata.image.MetadataRecord.PartitionCreated;
+import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.metadata.image.ReplicaMove;
 import io.millrace.replica.Shards;
@@ -15,6 +17,9 @@ import io.millrace.request.AutoTopicCreator;
 import io.millrace.request.MemoryLog;
 import io.millrace.request.TestRequests;
 import io.millrace.request.ThreeNodeImage;
+import io.millrace.wire.PrivateTag;
+import io.millrace.wire.ReplicaCounts;
+import io.millrace.wire.TopicOverviewField;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -145,6 +150,36 @@ class ConsoleQueriesTest {
 
         var request = new MetadataRequestData().setTopics(List.of()).setIncludeClusterAuthorizedOperations(true);
         assertEquals(8096, TestRequests.send(metadata(), 10, request).clusterAuthorizedOperations());
+    }
+
+    @Test
+    void anOverviewCountsAllPartitionsButShowsOnlyTheFirstAndTheUnhealthy() throws IOException {
+        var id = new Uuid(5, 5);
+        var healthy = PartitionState.ofReplicas(List.of(7, 8));
+        var image = ThreeNodeImage.with(
+                new TopicCreated(id, "wide"),
+                new PartitionCreated(id, 0, healthy),
+                new PartitionCreated(id, 1, healthy),
+                new PartitionCreated(id, 2, new PartitionState(List.of(7, 8), List.of(8), List.of(), 8, 1, 1)),
+                new PartitionCreated(id, 3, new PartitionState(List.of(9), List.of(9), List.of(), -1, 1, 1)));
+        var context = TestRequests.of(12, TestRequests.shard(image));
+
+        var overview = TestRequests.encoded(
+                metadata().handle(context, PrivateTag.REPLICA_COUNTS.add(TopicOverviewField.request())), 12);
+        var whole = TestRequests.encoded(metadata().handle(context, new MetadataRequestData().setTopics(null)), 12);
+
+        assertEquals(
+                List.of(0, 2, 3),
+                overview.topics().find("wide").partitions().stream()
+                        .map(each -> each.partitionIndex())
+                        .toList());
+        for (var response : List.of(overview, whole)) {
+            var counts = ReplicaCounts.of(response);
+            assertEquals(4, TopicOverviewField.partitionCount(response.topics().find("wide")));
+            assertEquals(
+                    List.of(2L, 3L, 0L, 1L),
+                    List.of(counts.leads(7), counts.holds(7), counts.leads(9), counts.holds(9)));
+        }
     }
 
     private static List<Integer> topicOperations(MetadataRequestData request) throws IOException {

@@ -326,8 +326,9 @@ class GroupLagMonitorTest {
         fixture.createOrders(1);
         for (int i = 0; i < GroupLagMonitor.MAX_MEASURED_OFFSETS + 5; i++) commit("g" + i, 0, 0);
         runRound();
-        assertEquals(GroupLagMonitor.MAX_MEASURED_OFFSETS, fixture.metrics.gauges(RECORDS));
-        assertEquals(GroupLagMonitor.MAX_MEASURED_OFFSETS, fixture.metrics.gauges(SECONDS));
+        assertEquals(GroupLagMonitor.MAX_MEASURED_OFFSETS, withSeconds(0), "of partitions");
+        assertEquals(GroupLagMonitor.MAX_MEASURED_OFFSETS + 5, fixture.metrics.gauges(RECORDS));
+        assertEquals(GroupLagMonitor.MAX_MEASURED_OFFSETS + 5, fixture.metrics.gauges(SECONDS));
 
         for (int i = 0; i < 10; i++) committed.remove("g" + i);
         runRound();
@@ -338,6 +339,30 @@ class GroupLagMonitorTest {
                 "the removed gauges have been replaced");
         lag.removeAll();
         assertEquals(0, fixture.metrics.gauges(RECORDS));
+    }
+
+    @Test
+    void aGroupBeyondTheLimitHasTheSumOfItsLags() {
+        fixture.createOrders(2);
+        fixture.append(1, 10, 10, 10);
+        fixture.clock.advance(4_000);
+        for (int i = 0; i < GroupLagMonitor.MAX_MEASURED_OFFSETS; i++) commit("g" + i, 0, 0);
+        commit("late", 0, 2);
+        commit("late", 1, 0);
+        endElsewhere = new PartitionEnds.End(Errors.NONE, 3);
+        String[] labels = {"group", "late", "topic", "", "partition", ""};
+
+        runRound();
+        assertEquals(1 + 3, fixture.metrics.value(RECORDS, labels));
+        assertEquals(4, fixture.metrics.value(SECONDS, labels));
+
+        endElsewhere = PartitionEnds.End.unknown(Errors.LEADER_NOT_AVAILABLE);
+        runRound();
+        assertEquals(1 + 3, fixture.metrics.value(RECORDS, labels), "the last lag that is known");
+
+        committed.remove("late");
+        runRound();
+        assertEquals(-1, fixture.metrics.value(RECORDS, labels));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
 import java.util.List;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -40,10 +41,9 @@ final class ClusterDescribe extends AdminCommand {
         var controller = quorum.leader().orElse(null);
         var voters = quorum.voters();
         var features = ClusterFeatures.describe(kafka());
-        var topics = TopicMetadata.all(kafka());
-        var partitions = ClusterState.partitionsOf(topics);
-        var health = PartitionHealth.ofMetadata(partitions);
-        var nodes = new NodeTable(registered, partitions);
+        var topics = TopicMetadata.overview(kafka());
+        var health = PartitionHealth.ofMetadata(ClusterState.partitionsOf(topics));
+        var nodes = new NodeTable(registered, TopicMetadata.countReplicas(kafka()));
         if (json) {
             print(Json.object(
                     "id", id,
@@ -51,12 +51,12 @@ final class ClusterDescribe extends AdminCommand {
                     "voters", voters,
                     "nodes", nodes.toJson(),
                     "topics", topics.size(),
-                    "partitions", health.total(),
+                    "partitions", ClusterState.countPartitions(topics),
                     "offline", health.offline(),
                     "underReplicated", health.underReplicated(),
                     "features", features.levels()));
         } else {
-            printText(id, controller, voters, topics.size(), health);
+            printText(id, controller, voters, topics, health);
             features.levels().forEach((name, level) -> out().println("feature     " + name + " " + level));
             out().println("");
             print(nodes.toTable());
@@ -71,12 +71,16 @@ final class ClusterDescribe extends AdminCommand {
     }
 
     private void printText(
-            String id, @Nullable Integer controller, List<Integer> voters, int topics, PartitionHealth health) {
+            String id,
+            @Nullable Integer controller,
+            List<Integer> voters,
+            List<MetadataResponseTopic> topics,
+            PartitionHealth health) {
         out().println("cluster     " + id);
         out().println("controller  " + (controller == null ? "none" : controller));
         out().println("voters      " + TopicQueries.formatIds(voters));
-        out().println("topics      " + topics);
+        out().println("topics      " + topics.size());
         out().println("partitions  %d (%d offline, %d under-replicated)"
-                .formatted(health.total(), health.offline(), health.underReplicated()));
+                .formatted(ClusterState.countPartitions(topics), health.offline(), health.underReplicated()));
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.client.cluster.ClusterState;
 import io.millrace.client.cluster.NodeStatus;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
@@ -32,7 +31,7 @@ final class NodeList extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var nodes = new NodeTable(NodeStatus.all(kafka()), ClusterState.partitionsOf(TopicMetadata.all(kafka())));
+        var nodes = new NodeTable(NodeStatus.all(kafka()), TopicMetadata.countReplicas(kafka()));
         if (json) print(Json.object("nodes", nodes.toJson()));
         else print(nodes.toTable());
         return ExitCode.OK;

@@ -6,19 +6,17 @@ import io.millrace.client.cluster.NodeStatus;
 import io.millrace.json.Json;
 import io.millrace.model.NodeRoles;
 import io.millrace.wire.LogDirStatusField;
+import io.millrace.wire.ReplicaCounts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.jspecify.annotations.Nullable;
 
 /// Formats nodes as a table and as JSON: address, state, the numbers of partitions led and replicated, the
 /// build, and problems with disks.
-///
-/// @param partitions of all topics
-record NodeTable(List<NodeStatus> nodes, List<MetadataResponsePartition> partitions) {
+record NodeTable(List<NodeStatus> nodes, ReplicaCounts counts) {
 
     Table toTable() {
         boolean hasProblems =
@@ -40,8 +38,8 @@ record NodeTable(List<NodeStatus> nodes, List<MetadataResponsePartition> partiti
                     broker.port(),
                     broker.rack(),
                     state,
-                    node.leads(partitions),
-                    node.holds(partitions));
+                    counts.leads(node.id()),
+                    counts.holds(node.id()));
             Collections.addAll(cells, node.version(), node.commit());
             if (hasRoles) cells.add(node.roles().toString());
             if (hasProblems) cells.add(problem(node));
@@ -70,9 +68,9 @@ record NodeTable(List<NodeStatus> nodes, List<MetadataResponsePartition> partiti
                 "fenced",
                 node.state() == NodeState.FENCED,
                 "leads",
-                node.leads(partitions),
+                counts.leads(node.id()),
                 "holds",
-                node.holds(partitions),
+                counts.holds(node.id()),
                 "version",
                 node.version(),
                 "commit",

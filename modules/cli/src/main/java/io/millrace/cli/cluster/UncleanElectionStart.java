@@ -17,8 +17,9 @@ final class UncleanElectionStart {
 
     /// A line for the topics that have the setting, and a line for the topics that cannot be checked, if any.
     static List<String> describe(RequestSender kafka) throws Exception {
-        var topics =
-                TopicMetadata.all(kafka).stream().map(topic -> topic.name()).toList();
+        var topics = TopicMetadata.overview(kafka).stream()
+                .map(topic -> topic.name())
+                .toList();
         var unclean = new TreeSet<String>();
         var unknown = new TreeSet<>(topics);
         Setting.ofTopics(kafka, topics, List.of(SETTING)).forEach((topic, settings) -> {

@@ -6,13 +6,11 @@ import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StateNames;
 import io.millrace.cli.command.Table;
-import io.millrace.client.ClientException;
 import io.millrace.client.cluster.PartitionHealth;
 import io.millrace.client.group.GroupCatalog;
-import io.millrace.client.group.GroupDescription;
+import io.millrace.client.group.MemberCounts;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.json.Json;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -55,11 +53,12 @@ final class GroupList extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var groups = GroupCatalog.read(kafka()).stream()
+        var catalog = GroupCatalog.readComplete(kafka());
+        var groups = catalog.groups().stream()
                 .filter(group -> states.isEmpty() || states.contains(GroupState.parse(group.groupState())))
                 .filter(group -> types.isEmpty() || types.contains(GroupType.parse(type(group))))
                 .toList();
-        var members = memberCounts(groups);
+        var members = MemberCounts.of(kafka(), groups, catalog.coordinators());
         var unavailable = unavailableGroups();
         if (unavailable.isEmpty() || !groups.isEmpty()) printGroups(groups, members);
         if (unavailable.isPresent()) throw unavailable.get();
@@ -112,22 +111,5 @@ final class GroupList extends AdminCommand {
 
     private static String type(ListedGroup group) {
         return group.groupType().isEmpty() ? "classic" : group.groupType().toLowerCase(Locale.ROOT);
-    }
-
-    /// The number of members by group id, without groups that cannot be described.
-    private Map<String, Integer> memberCounts(List<ListedGroup> groups) throws Exception {
-        var counts = new HashMap<String, Integer>();
-        for (var group : groups) {
-            try {
-                var name = group.groupId();
-                if (group.groupState().equals("Empty")) counts.put(name, 0);
-                else
-                    counts.put(
-                            name, GroupDescription.of(kafka(), name).members().size());
-            } catch (ClientException _) {
-                // Deleted, or not authorized: listed without a number of members.
-            }
-        }
-        return counts;
     }
 }

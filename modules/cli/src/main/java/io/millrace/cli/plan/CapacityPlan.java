@@ -5,6 +5,7 @@ import static io.millrace.cli.plan.DecimalSize.formatCount;
 
 import io.millrace.cli.command.CountFormat;
 import io.millrace.cli.command.DurationFormat;
+import io.millrace.model.PartitionMemory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -133,16 +134,17 @@ final class CapacityPlan {
         need("disk writes", written, machine.diskBytesPerSecond(), MAX_USE, "/s");
         need("network", Math.max(received, sent), machine.networkBytesPerSecond(), MAX_USE, "/s");
         needCores(cores);
+        if (workload.partitions() > 0) needHeap();
         long brokers = addBrokers();
-        addPartitions(in, brokers);
-        double memory = HEAP_BYTES + received / brokers * CACHED_SECONDS;
+        double heap = Math.max(HEAP_BYTES, addHeap(addPartitions(in, brokers), brokers));
+        double memory = heap + received / brokers * CACHED_SECONDS;
         add(
                 "memory per broker",
                 memory,
                 formatBytes(memory),
                 "%s for the process, and the last %d s of records in the page cache%s"
                         .formatted(
-                                formatBytes(HEAP_BYTES),
+                                formatBytes(heap),
                                 CACHED_SECONDS,
                                 memory > machine.memoryBytes() ? "; the machine has less" : ""));
     }
@@ -178,6 +180,38 @@ final class CapacityPlan {
                 "%.1f / (%d cores x %.0f%%)".formatted(cores, machine.cores(), MAX_USE * 100));
     }
 
+    private void needHeap() {
+        long replicas = (long) workload.partitions() * workload.replicas();
+        long perBroker = machine.maxReplicas(workload.partitions());
+        long brokers = Math.ceilDiv(replicas, perBroker);
+        brokersByReason.put("partitions", brokers);
+        addCount(
+                "brokers for partitions",
+                brokers,
+                "%,d replicas / %,d in a heap of %s"
+                        .formatted(replicas, perBroker, formatBytes(machine.maxHeapBytes())));
+    }
+
+    /// Adds and returns the heap of a broker that has taken over its share of a failed broker's replicas.
+    private double addHeap(long partitions, long brokers) {
+        long replicas = Math.min(partitions, Math.ceilDiv(partitions * workload.replicas(), brokers - 1));
+        double heap = (double) PartitionMemory.minHeapBytes(replicas, partitions);
+        if (workload.partitions() > 0)
+            add(
+                    "heap for partitions",
+                    heap,
+                    formatBytes(heap),
+                    "(%,d replicas x %s + %,d x %d B) / %d%%; without traffic they take %s"
+                            .formatted(
+                                    replicas,
+                                    formatBytes(PartitionMemory.ACTIVE_REPLICA_BYTES),
+                                    partitions,
+                                    PartitionMemory.METADATA_BYTES,
+                                    PartitionMemory.MAX_HEAP_PERCENT,
+                                    formatBytes((double) PartitionMemory.dormantBytes(replicas, partitions))));
+        return heap;
+    }
+
     private long addBrokers() {
         var most = brokersByReason.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
@@ -192,14 +226,19 @@ final class CapacityPlan {
         return brokers;
     }
 
-    private void addPartitions(double bytesPerSecond, long brokers) {
+    private long addPartitions(double bytesPerSecond, long brokers) {
         long needed = (long) Math.ceil(bytesPerSecond / PARTITION_BYTES_PER_SECOND);
         long partitions = Math.ceilDiv(Math.max(needed, 1), brokers) * brokers;
+        if (workload.partitions() > partitions) {
+            addCount("partitions", workload.partitions(), "--partitions");
+            return workload.partitions();
+        }
         addCount(
                 "partitions",
                 partitions,
                 "%s/s / %s/s for one consumer, as many on each broker"
                         .formatted(formatBytes(bytesPerSecond), formatBytes(PARTITION_BYTES_PER_SECOND)));
+        return partitions;
     }
 
     private static String formatRatio(double ratio) {

@@ -72,6 +72,12 @@ public final class Plan extends CliCommand {
     private int groups = 1;
 
     @Option(
+            names = "--partitions",
+            paramLabel = "N",
+            description = "Partitions of all topics together. Default: what the traffic needs.")
+    private int partitions;
+
+    @Option(
             names = "--compression",
             paramLabel = "RATIO",
             description = "How many times smaller compressed records are. Default: 1, without compression.")
@@ -125,13 +131,15 @@ public final class Plan extends CliCommand {
         var cost = prices == null ? null : readPrices(prices);
         if (cost != null && localRetention != null && cost.storeTb() == null)
             throw CommandException.usage(prices + ": the price store.tb is missing");
-        var workload =
-                new Workload(recordsPerSecond, recordBytes, retention, replicas, groups, compression, localRetention);
+        var workload = new Workload(
+                recordsPerSecond, recordBytes, retention, replicas, groups, compression, localRetention, partitions);
         var machine = new BrokerMachine(cores, memoryBytes, diskBytes, diskBytesPerSecond, networkGigabits * 1e9 / 8);
         if (isMeasured) {
             note("measuring this machine");
             machine = MachineMeasurement.measure(directory.toAbsolutePath(), machine);
         }
+        if (partitions > 0 && machine.maxReplicas(partitions) < 1)
+            throw CommandException.usage("the metadata of %,d partitions needs more --memory".formatted(partitions));
         var figures = new ArrayList<>(CapacityPlan.of(workload, machine));
         if (cost != null) figures.addAll(cost.of(workload, brokers(figures), machine));
         if (json) printJson(figures);
@@ -146,6 +154,7 @@ public final class Plan extends CliCommand {
         if (localRetention != null && (localRetention.isZero() || localRetention.compareTo(retention) > 0))
             throw CommandException.usage("--local-retention must be above 0, and at most --retention");
         if (replicas < 1 || replicas > 100) throw CommandException.usage("--replicas must be between 1 and 100");
+        if (partitions < 0) throw CommandException.usage("--partitions must not be negative");
         if (groups < 0 || groups > 10_000) throw CommandException.usage("--groups must be between 0 and 10000");
         if (!(compression >= 1 && compression <= 1_000))
             throw CommandException.usage("--compression must be between 1 and 1000: 4 means a quarter of the size");

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param groups           the consumer groups; each reads everything once
 /// @param compression      how many times smaller records are on the network and on disks; 1 without compression
 /// @param localRetention   how long records stay on the disks; null if there is no object store
+/// @param partitions       of all topics together; 0 for as many as the traffic needs
 record Workload(
         double recordsPerSecond,
         double recordBytes,
@@ -19,7 +20,8 @@ record Workload(
         int replicas,
         int groups,
         double compression,
-        @Nullable Duration localRetention) {
+        @Nullable Duration localRetention,
+        int partitions) {
 
     /// What producers send.
     double bytesPerSecond() {

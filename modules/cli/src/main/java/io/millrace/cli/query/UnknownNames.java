@@ -38,7 +38,7 @@ public final class UnknownNames {
     /// @param undo as for [#user]
     public static Optional<String> topic(RequestSender kafka, String name, String undo) throws Exception {
         return find(
-                () -> TopicMetadata.all(kafka).stream()
+                () -> TopicMetadata.overview(kafka).stream()
                         .map(topic -> topic.name())
                         .toList(),
                 name,

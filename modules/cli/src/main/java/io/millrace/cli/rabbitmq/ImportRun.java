@@ -65,7 +65,7 @@ final class ImportRun {
     }
 
     void run(ImportPlan plan) throws Exception {
-        for (var topic : TopicMetadata.all(kafka)) existingTopics.add(topic.name());
+        for (var topic : TopicMetadata.overview(kafka)) existingTopics.add(topic.name());
         for (var group : GroupCatalog.read(kafka))
             existingGroups.put(group.groupId(), GroupType.parse(group.groupType()));
         for (var topic : plan.topics()) attempt("topic", topic.name(), topic.detail(), () -> create(topic));

@@ -6,6 +6,7 @@ import io.millrace.cli.command.Table;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.client.topic.ViewDefinition;
 import io.millrace.json.Json;
+import io.millrace.wire.TopicOverviewField;
 import java.util.ArrayList;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,14 +23,16 @@ final class TopicList extends AdminCommand {
 
     @Override
     public int execute() throws Exception {
-        var views = ViewDefinition.all(kafka());
+        var topics = TopicMetadata.overview(kafka());
+        var views = ViewDefinition.among(
+                kafka(), topics.stream().map(topic -> topic.name()).toList());
         var table = views.isEmpty()
                 ? new Table("TOPIC", "PARTITIONS", "REPLICAS")
                 : new Table("TOPIC", "PARTITIONS", "REPLICAS", "VIEW OF");
         var documents = new ArrayList<Object>();
-        for (var topic : TopicMetadata.all(kafka())) {
+        for (var topic : topics) {
             if (topic.isInternal() && !internal) continue;
-            int partitions = topic.partitions().size();
+            int partitions = TopicOverviewField.partitionCount(topic);
             int replicas = TopicMetadata.replicationFactor(topic);
             var view = views.get(topic.name());
             var source = view == null ? null : view.source();

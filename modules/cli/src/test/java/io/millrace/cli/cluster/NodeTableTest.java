@@ -7,6 +7,7 @@ import io.millrace.client.cluster.NodeStatus;
 import io.millrace.model.LogDirStatus;
 import io.millrace.wire.BuildInfo;
 import io.millrace.wire.LogDirStatusField;
+import io.millrace.wire.ReplicaCounts;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -25,7 +26,7 @@ class NodeTableTest {
         LogDirStatusField.write(failed, dirs.getLast(), (short) 4);
         var node = new NodeStatus(new DescribeClusterBroker(), NodeState.UP, dirs, Map.of(), null);
 
-        var json = new NodeTable(List.of(node), List.of()).toJson().getFirst();
+        var json = new NodeTable(List.of(node), new ReplicaCounts()).toJson().getFirst();
         assertEquals("up", json.get("state"));
         assertEquals("the disk of /b has failed", json.get("problem"));
         var expected = "[{path=/a, totalBytes=100, usableBytes=40, problem=null}, "
@@ -37,7 +38,7 @@ class NodeTableTest {
     void eachNodeIsShownWithWhatIsKnownOfItsBuild() {
         var nodes =
                 List.of(node(1, new BuildInfo("0.3.0", "0123456789")), node(2, BuildInfo.OLDER_RELEASE), node(3, null));
-        var builds = new NodeTable(nodes, List.of())
+        var builds = new NodeTable(nodes, new ReplicaCounts())
                 .toJson().stream()
                         .map(json -> json.get("version") + ", " + json.get("commit"))
                         .toList();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.cli.plan.CapacityPlan.Figure;
+import io.millrace.model.PartitionMemory;
 import java.io.IOException;
 import java.io.StringReader;
 import java.time.Duration;
@@ -16,7 +17,8 @@ class CapacityPlanTest {
     private static final BrokerMachine MACHINE = new BrokerMachine(16, 64e9, 16e12, 2e9, 25e9 / 8);
 
     private static Workload workload(String rate, int replicas, int groups, double compression) {
-        return new Workload(DecimalSize.parseRate(rate), 1e3, Duration.ofDays(7), replicas, groups, compression, null);
+        return new Workload(
+                DecimalSize.parseRate(rate), 1e3, Duration.ofDays(7), replicas, groups, compression, null, 0);
     }
 
     private static Figure figure(List<Figure> figures, String name) {
@@ -54,7 +56,7 @@ class CapacityPlanTest {
     /// 1 GB/s x 21600 s x 3 = 64.8 TB on disks; 1 GB/s x 90 x 86400 s = 7776 TB in the store, once.
     @Test
     void anObjectStoreHasTheHistoryOnceAndTheDisksOnlyTheTail() {
-        var workload = new Workload(1e6, 1e3, Duration.ofDays(90), 3, 1, 1, Duration.ofHours(6));
+        var workload = new Workload(1e6, 1e3, Duration.ofDays(90), 3, 1, 1, Duration.ofHours(6), 0);
         var figures = CapacityPlan.of(workload, MACHINE);
         assertEquals(64.8e12, figure(figures, "kept").value(), 1);
         assertEquals(7776e12, figure(figures, "kept in the store").value(), 1);
@@ -62,6 +64,19 @@ class CapacityPlanTest {
         assertEquals(4e9, figure(figures, "network from brokers").value(), 1);
         var cost = new MonthlyCost("EUR", 0, 0, 0, 20.0).of(workload, 7, MACHINE);
         assertEquals(7776 * 20, figure(cost, "cost per month").value(), 0.01);
+    }
+
+    @Test
+    void manyPartitionsNeedBrokersAndHeapWithoutAnyTraffic() {
+        var figures = CapacityPlan.of(
+                new Workload(1, 1e3, Duration.ofDays(7), 3, 1, 1, null, 1_000_000),
+                new BrokerMachine(16, 8e9, 16e12, 2e9, 1e9));
+
+        long survivors = (long) figure(figures, "brokers").value() - 1;
+        long heapBytes = (long) figure(figures, "heap for partitions").value();
+        assertEquals(1_000_000, figure(figures, "partitions").value());
+        assertTrue(heapBytes <= 2e9, "a quarter of the memory");
+        assertTrue(PartitionMemory.maxReplicas(heapBytes, 1_000_000) * survivors >= 3_000_000);
     }
 
     @Test

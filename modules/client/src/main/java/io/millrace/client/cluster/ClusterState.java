@@ -7,6 +7,7 @@ import io.millrace.client.RequestSender;
 import io.millrace.client.Retries;
 import io.millrace.client.topic.TopicMetadata;
 import io.millrace.metadata.image.TopicNameRules;
+import io.millrace.wire.TopicOverviewField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 
 /// The nodes, topics and controller of the cluster, as far as the client may see them.
 ///
+/// @param topics may lack healthy partitions: see [TopicMetadata#overview]
 /// @param quorum empty if the client may not see it
 public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> topics, Optional<Quorum> quorum) {
 
@@ -43,7 +45,7 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
 
     /// Asks the cluster.
     public static ClusterState of(RequestSender kafka) throws IOException, InterruptedException {
-        return new ClusterState(NodeStatus.all(kafka), TopicMetadata.all(kafka), quorumOf(kafka));
+        return new ClusterState(NodeStatus.all(kafka), TopicMetadata.overview(kafka), quorumOf(kafka));
     }
 
     private static Optional<Quorum> quorumOf(RequestSender kafka) throws InterruptedException {
@@ -56,9 +58,9 @@ public record ClusterState(List<NodeStatus> nodes, List<MetadataResponseTopic> t
         }
     }
 
-    /// The partitions of all topics.
-    public List<MetadataResponsePartition> partitions() {
-        return partitionsOf(topics);
+    /// The number of partitions of these topics, including those that an overview leaves out.
+    public static int countPartitions(List<MetadataResponseTopic> topics) {
+        return topics.stream().mapToInt(TopicOverviewField::partitionCount).sum();
     }
 
     /// The partitions of these topics.

@@ -159,11 +159,4 @@ public record NodeStatus(
     public long leads(List<MetadataResponsePartition> partitions) {
         return partitions.stream().filter(each -> each.leaderId() == id()).count();
     }
-
-    /// Of how many of the partitions it has a replica.
-    public long holds(List<MetadataResponsePartition> partitions) {
-        return partitions.stream()
-                .filter(each -> each.replicaNodes().contains(id()))
-                .count();
-    }
 }

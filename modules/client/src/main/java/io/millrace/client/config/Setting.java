@@ -89,13 +89,20 @@ public record Setting(
     /// The settings of a node; empty if the client may not see them.
     public static Optional<List<Setting>> ofNode(RequestSender kafka, int node)
             throws IOException, InterruptedException {
-        return describe(kafka, ConfigResource.Type.BROKER, Integer.toString(node), NodeRequests.TIMEOUT);
+        return describe(kafka, ConfigResource.Type.BROKER, Integer.toString(node), List.of(), NodeRequests.TIMEOUT);
     }
 
     /// The settings of a topic, a group or a node; empty if the client may not see them.
     public static Optional<List<Setting>> of(RequestSender kafka, ConfigResource.Type kind, String name)
             throws IOException, InterruptedException {
-        return describe(kafka, kind, name, TIMEOUT);
+        return of(kafka, kind, name, List.of());
+    }
+
+    /// @param names of the wanted settings; empty for all
+    public static Optional<List<Setting>> of(
+            RequestSender kafka, ConfigResource.Type kind, String name, List<String> names)
+            throws IOException, InterruptedException {
+        return describe(kafka, kind, name, names, TIMEOUT);
     }
 
     /// The settings of any resource, by name. Waits for a node that restarts.
@@ -103,7 +110,7 @@ public record Setting(
     /// @throws ClientException if the client may not see them
     public static List<Setting> require(RequestSender kafka, ConfigResource resource)
             throws IOException, InterruptedException {
-        return Retries.within(kafka.timeout(), () -> ask(kafka, resource.type(), resource.name(), TIMEOUT));
+        return Retries.within(kafka.timeout(), () -> ask(kafka, resource.type(), resource.name(), List.of(), TIMEOUT));
     }
 
     /// The values of a list by name, without secrets.
@@ -114,18 +121,22 @@ public record Setting(
     }
 
     private static Optional<List<Setting>> describe(
-            RequestSender kafka, ConfigResource.Type kind, String name, Duration timeout)
+            RequestSender kafka, ConfigResource.Type kind, String name, List<String> names, Duration timeout)
             throws IOException, InterruptedException {
         try {
-            return Optional.of(ask(kafka, kind, name, timeout));
+            return Optional.of(ask(kafka, kind, name, names, timeout));
         } catch (ClientException _) {
             return Optional.empty();
         }
     }
 
-    private static List<Setting> ask(RequestSender kafka, ConfigResource.Type kind, String name, Duration timeout)
+    private static List<Setting> ask(
+            RequestSender kafka, ConfigResource.Type kind, String name, List<String> names, Duration timeout)
             throws IOException, InterruptedException {
-        var resource = new DescribeConfigsResource().setResourceType(kind.id()).setResourceName(name);
+        var resource = new DescribeConfigsResource()
+                .setResourceType(kind.id())
+                .setResourceName(name)
+                .setConfigurationKeys(names);
         var request = new DescribeConfigsRequestData()
                 .setIncludeSynonyms(true)
                 .setIncludeDocumentation(kind == ConfigResource.Type.TOPIC)

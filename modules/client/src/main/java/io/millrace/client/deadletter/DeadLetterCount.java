@@ -1,5 +1,6 @@
 package io.millrace.client.deadletter;
 
+import io.millrace.client.BatchedQueries;
 import io.millrace.client.RequestSender;
 import io.millrace.client.config.Setting;
 import io.millrace.client.topic.OffsetLookup;
@@ -23,18 +24,19 @@ public record DeadLetterCount(long records, @Nullable Long waiting) {
     /// @param mayLeaveOut whether a partition whose leader does not respond is left out, instead of being an error
     public static Map<String, DeadLetterCount> ofAllTopics(RequestSender kafka, boolean mayLeaveOut)
             throws IOException, InterruptedException {
-        var topics = TopicMetadata.all(kafka);
-        var settings =
-                settingsOf(kafka, topics.stream().map(topic -> topic.name()).toList());
+        var all = TopicMetadata.names(kafka);
+        var settings = settingsOf(kafka, all);
+        var names = all.stream()
+                .filter(name -> DeadLetterSelection.isDeadLetterTopic(name, settings.get(name)))
+                .toList();
+        var topics = TopicMetadata.among(kafka, names);
+        var counts = BatchedQueries.run(kafka, topics, (batched, topic) -> {
+            var firsts = offsets(batched, topic, OffsetLookup.EARLIEST, mayLeaveOut);
+            var ends = offsets(batched, topic, OffsetLookup.LATEST, mayLeaveOut);
+            return of(firsts, ends, RedriveProgress.readIfPermitted(batched, topic.name(), firsts.keySet()));
+        });
         var found = new TreeMap<String, DeadLetterCount>();
-        for (var topic : topics) {
-            if (!DeadLetterSelection.isDeadLetterTopic(topic.name(), settings.get(topic.name()))) continue;
-            var firsts = offsets(kafka, topic, OffsetLookup.EARLIEST, mayLeaveOut);
-            var ends = offsets(kafka, topic, OffsetLookup.LATEST, mayLeaveOut);
-            found.put(
-                    topic.name(),
-                    of(firsts, ends, RedriveProgress.readIfPermitted(kafka, topic.name(), firsts.keySet())));
-        }
+        for (int i = 0; i < topics.size(); i++) found.put(topics.get(i).name(), counts.get(i));
         return found;
     }
 

@@ -4,9 +4,13 @@ import io.millrace.client.ClientException;
 import io.millrace.client.KafkaSession;
 import io.millrace.client.read.TopicReader;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /// Finds how long the oldest messages that a group has not read have been waiting.
@@ -16,6 +20,17 @@ public final class UnreadMessages {
     private static final int MAX_PARTITIONS = 200;
 
     private UnreadMessages() {}
+
+    /// The `max` partitions with the largest lag, and those without lag, whose age takes no fetch.
+    public static List<GroupLag> furthestBehind(List<GroupLag> lags, long max) {
+        ToLongFunction<GroupLag> records = lag -> Objects.requireNonNullElse(lag.records(), 0L);
+        var behind = lags.stream()
+                .filter(lag -> records.applyAsLong(lag) > 0)
+                .sorted(Comparator.comparingLong(records).reversed())
+                .limit(max);
+        return Stream.concat(behind, lags.stream().filter(lag -> records.applyAsLong(lag) == 0))
+                .toList();
+    }
 
     /// The age of the next message of a group in seconds; 0 if it has read all. A partition that cannot be read now
     /// is left out.

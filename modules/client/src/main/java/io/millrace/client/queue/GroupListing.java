@@ -25,7 +25,8 @@ public record GroupListing(SortedMap<String, String> types, List<Integer> silent
         return new GroupListing(types, catalog.silentNodes());
     }
 
-    List<String> shareGroups() {
+    /// The names of the queues, sorted.
+    public List<String> shareGroups() {
         return types.keySet().stream()
                 .filter(group -> SHARE.equals(types.get(group)))
                 .toList();

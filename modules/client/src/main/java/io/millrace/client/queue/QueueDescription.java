@@ -23,6 +23,16 @@ public record QueueDescription(
                 name, null, QueueSettings.NONE, null, List.of(), QueueCounts.of(List.of(), null, null));
     }
 
+    QueueDescription withDelayed(@Nullable Long delayed) {
+        return new QueueDescription(
+                name,
+                deadLetterTopic,
+                settings,
+                workers,
+                partitions,
+                QueueCounts.of(partitions, delayed, counts.dead()));
+    }
+
     /// The topics and views that the queue reads.
     public List<String> topics() {
         return partitions.stream().map(QueuePartition::topic).distinct().toList();

@@ -12,6 +12,7 @@ import io.millrace.client.group.GroupDescription;
 import io.millrace.client.group.ShareGroupRequests;
 import io.millrace.client.plan.Permission;
 import io.millrace.client.plan.PermissionCheck;
+import io.millrace.config.ConfigKey;
 import io.millrace.config.ConfigValues;
 import io.millrace.config.DeadLetterSettings;
 import io.millrace.config.GroupSettings;
@@ -41,11 +42,14 @@ record QueueParts(
         String name, @Nullable GroupDescription group, Map<String, Set<Integer>> begun, ResourceConfig config) {
 
     /// Also finds what is left of a queue without its group.
-    static QueueParts find(RequestSender kafka, String name) throws IOException, InterruptedException {
+    ///
+    /// @param keys the wanted settings of the group; none for all
+    static QueueParts find(RequestSender kafka, String name, ConfigKey<?>... keys)
+            throws IOException, InterruptedException {
         var requests = new ShareGroupRequests(kafka, new CoordinatorRequests(name));
         var group = requests.describe().orElse(null);
         return new QueueParts(
-                name, group, group == null ? Map.of() : begun(kafka, name), ResourceConfig.ofGroup(kafka, name));
+                name, group, group == null ? Map.of() : begun(kafka, name), ResourceConfig.ofGroup(kafka, name, keys));
     }
 
     /// A partition whose progress cannot be read counts as begun: to begin again would repeat its finished records.
@@ -70,8 +74,9 @@ record QueueParts(
     }
 
     /// @throws ClientException if there is no share group of that name
-    static QueueParts require(RequestSender kafka, String name) throws IOException, InterruptedException {
-        var parts = find(kafka, name);
+    static QueueParts require(RequestSender kafka, String name, ConfigKey<?>... keys)
+            throws IOException, InterruptedException {
+        var parts = find(kafka, name, keys);
         if (parts.group() == null) throw new ClientException(new Failure.NoSuchQueue(name));
         return parts;
     }

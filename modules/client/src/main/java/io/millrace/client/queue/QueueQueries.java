@@ -1,5 +1,6 @@
 package io.millrace.client.queue;
 
+import io.millrace.client.BatchedQueries;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.UnansweredException;
@@ -8,15 +9,18 @@ import io.millrace.client.deadletter.RedriveProgress;
 import io.millrace.client.topic.DelayedRecordQueries;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.TopicMetadata;
+import io.millrace.config.DeadLetterSettings;
+import io.millrace.config.GroupSettings;
+import io.millrace.config.ViewSettings;
 import io.millrace.wire.OtherReadersField;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -37,28 +41,68 @@ public final class QueueQueries {
     /// @param silentNodes the nodes whose queues are missing
     public record Listing(List<QueueDescription> queues, List<Integer> silentNodes) {}
 
+    /// A queue whose delayed records are not counted yet.
+    private record Summary(QueueDescription queue, List<ResourceConfig> topics) {
+
+        static Summary unknown(String name) {
+            return new Summary(QueueDescription.unknown(name), List.of());
+        }
+    }
+
     private final RequestSender kafka;
-    private final Set<Integer> silentNodes = new HashSet<>();
+
+    /// Shared by the threads of a list.
+    private final Set<Integer> silentNodes;
+
     private boolean areDelaysAvailable = true;
 
     public QueueQueries(RequestSender kafka) {
+        this(kafka, ConcurrentHashMap.newKeySet());
+    }
+
+    private QueueQueries(RequestSender kafka, Set<Integer> silentNodes) {
         this.kafka = kafka;
+        this.silentNodes = silentNodes;
     }
 
     /// The queues that the client may see, by name.
     public Listing list() throws IOException, InterruptedException {
         var groups = GroupListing.read(kafka);
+        return new Listing(summarize(groups.shareGroups()), groups.silentNodes());
+    }
+
+    /// These queues without their settings.
+    public List<QueueDescription> summarize(List<String> names) throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + MAX_LIST_TIME.toNanos();
+        var summaries = BatchedQueries.run(
+                kafka,
+                names,
+                (batched, name) -> System.nanoTime() - deadlineNs < 0
+                        ? new QueueQueries(batched, silentNodes).summary(name)
+                        : Summary.unknown(name));
         var queues = new ArrayList<QueueDescription>();
-        for (var name : groups.shareGroups()) {
-            try {
-                queues.add(System.nanoTime() - deadlineNs < 0 ? describe(name) : QueueDescription.unknown(name));
-            } catch (ClientException | UnansweredException e) {
-                LOG.debug("queue {} is not described", name, e);
-                queues.add(QueueDescription.unknown(name));
-            }
+        // a request about delayed records has one topic, and the first failure spares the other queues its timeout
+        for (var summary : summaries)
+            queues.add(summary.queue()
+                    .withDelayed(System.nanoTime() - deadlineNs < 0 ? countDelayed(summary.topics()) : null));
+        return queues;
+    }
+
+    private Summary summary(String name) throws IOException, InterruptedException {
+        try {
+            var parts = QueueParts.require(kafka, name, DeadLetterSettings.TOPIC, GroupSettings.SHARE_ISOLATION);
+            var topics = new ArrayList<ResourceConfig>();
+            for (var topic : parts.topics()) topics.add(ResourceConfig.ofTopic(kafka, topic, ViewSettings.SOURCE));
+            var partitions = partitions(parts);
+            var counts = QueueCounts.of(partitions, null, countDeadLetters(parts));
+            var deadLetters = parts.deadLetterTopic().orElse(null);
+            return new Summary(
+                    new QueueDescription(name, deadLetters, QueueSettings.NONE, parts.workers(), partitions, counts),
+                    topics);
+        } catch (ClientException | UnansweredException e) {
+            LOG.debug("queue {} is not described", name, e);
+            return Summary.unknown(name);
         }
-        return new Listing(queues, groups.silentNodes());
     }
 
     /// @throws ClientException if there is no such queue, or the client may not describe its group
@@ -72,7 +116,7 @@ public final class QueueQueries {
                 topics.size() == 1 ? sourceOf(topics.getFirst()) : ResourceConfig.NONE,
                 deadLetters.retentionMs());
         var partitions = partitions(parts);
-        var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts, deadLetters));
+        var counts = QueueCounts.of(partitions, countDelayed(topics), countDeadLetters(parts));
         return new QueueDescription(name, deadLetters.name(), settings, parts.workers(), partitions, counts);
     }
 
@@ -166,12 +210,13 @@ public final class QueueQueries {
         }
     }
 
-    private @Nullable Long countDeadLetters(QueueParts parts, DeadLetterTopic deadLetters)
-            throws IOException, InterruptedException {
-        var name = deadLetters.name();
+    private @Nullable Long countDeadLetters(QueueParts parts) throws IOException, InterruptedException {
+        var name = parts.deadLetterTopic().orElse(null);
         if (name == null) return 0L;
         var topic = QueueTopic.find(kafka, name);
-        if (deadLetters.isMissing() && parts.config().isKnown()) return 0L;
+        boolean isMissing = topic.isMissing()
+                || (!topic.exists() && DeadLetterTopic.find(kafka, parts).isMissing());
+        if (isMissing && parts.config().isKnown()) return 0L;
         if (!Collections.disjoint(silentNodes, topic.leaders().values())) return null;
         try {
             var firsts = topic.offsets(kafka, OffsetLookup.EARLIEST);

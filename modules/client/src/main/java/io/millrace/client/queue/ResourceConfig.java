@@ -30,12 +30,16 @@ record ResourceConfig(ConfigResource.Type kind, String name, Map<String, Setting
     /// Stands for a topic that a queue does not have.
     static final ResourceConfig NONE = new ResourceConfig(ConfigResource.Type.TOPIC, "", Map.of());
 
-    static ResourceConfig ofGroup(RequestSender kafka, String group) throws IOException, InterruptedException {
-        return read(kafka, ConfigResource.Type.GROUP, group);
+    /// @param keys the wanted settings; none for all
+    static ResourceConfig ofGroup(RequestSender kafka, String group, ConfigKey<?>... keys)
+            throws IOException, InterruptedException {
+        return read(kafka, ConfigResource.Type.GROUP, group, keys);
     }
 
-    static ResourceConfig ofTopic(RequestSender kafka, String topic) throws IOException, InterruptedException {
-        return read(kafka, ConfigResource.Type.TOPIC, topic);
+    /// @param keys the wanted settings; none for all
+    static ResourceConfig ofTopic(RequestSender kafka, String topic, ConfigKey<?>... keys)
+            throws IOException, InterruptedException {
+        return read(kafka, ConfigResource.Type.TOPIC, topic, keys);
     }
 
     /// The settings that a new topic will have of its own.
@@ -50,10 +54,12 @@ record ResourceConfig(ConfigResource.Type kind, String name, Map<String, Setting
         return read(kafka, ConfigResource.Type.BROKER, Integer.toString(kafka.nodeId()));
     }
 
-    private static ResourceConfig read(RequestSender kafka, ConfigResource.Type kind, String name)
+    private static ResourceConfig read(RequestSender kafka, ConfigResource.Type kind, String name, ConfigKey<?>... keys)
             throws IOException, InterruptedException {
         var settings = new TreeMap<String, Setting>();
-        for (var setting : Setting.of(kafka, kind, name).orElse(List.of())) settings.put(setting.name(), setting);
+        var names = Arrays.stream(keys).map(ConfigKey::name).toList();
+        for (var setting : Setting.of(kafka, kind, name, names).orElse(List.of()))
+            settings.put(setting.name(), setting);
         return new ResourceConfig(kind, name, settings);
     }
 

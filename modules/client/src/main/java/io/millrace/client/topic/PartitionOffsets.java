@@ -1,5 +1,6 @@
 package io.millrace.client.topic;
 
+import io.millrace.client.BatchedQueries;
 import io.millrace.client.ClientException;
 import io.millrace.client.RequestSender;
 import io.millrace.client.offset.OffsetBounds;
@@ -46,15 +47,17 @@ public record PartitionOffsets(RequestSender kafka, IsolationLevel isolation) {
     private Map<TopicPartition, Long> find(Collection<TopicPartition> partitions, long timestamp, boolean mayLeaveOut)
             throws IOException, InterruptedException {
         var offsets = new TreeMap<TopicPartition, Long>(ORDER);
-        for (var topic : byTopic(partitions).entrySet()) {
-            try {
-                var found =
-                        OffsetLookup.find(kafka, topic.getKey(), topic.getValue(), timestamp, isolation, mayLeaveOut);
-                offsets.putAll(OffsetBounds.inTopic(topic.getKey(), found));
-            } catch (ClientException e) {
-                if (!mayLeaveOut || !(e.isMissingRight() || e.is(Errors.UNKNOWN_TOPIC_OR_PARTITION))) throw e;
-            }
-        }
+        BatchedQueries.run(kafka, byTopic(partitions).entrySet(), (batched, topic) -> {
+                    try {
+                        var found = OffsetLookup.find(
+                                batched, topic.getKey(), topic.getValue(), timestamp, isolation, mayLeaveOut);
+                        return OffsetBounds.inTopic(topic.getKey(), found);
+                    } catch (ClientException e) {
+                        if (!mayLeaveOut || !(e.isMissingRight() || e.is(Errors.UNKNOWN_TOPIC_OR_PARTITION))) throw e;
+                        return Map.<TopicPartition, Long>of();
+                    }
+                })
+                .forEach(offsets::putAll);
         return offsets;
     }
 

@@ -6,8 +6,12 @@ import io.millrace.client.RequestSender;
 import io.millrace.model.access.MissingRight;
 import io.millrace.model.access.Operation;
 import io.millrace.model.access.ResourceType;
+import io.millrace.wire.PrivateTag;
+import io.millrace.wire.ReplicaCounts;
+import io.millrace.wire.TopicOverviewField;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,7 +33,50 @@ public final class TopicMetadata {
 
     /// All topics that the client may describe, by name.
     public static List<MetadataResponseTopic> all(RequestSender kafka) throws IOException, InterruptedException {
-        return ask(kafka, new MetadataRequestData().setTopics(null)).stream()
+        return sorted(ask(kafka, new MetadataRequestData().setTopics(null)));
+    }
+
+    /// The same without most healthy partitions: see [TopicOverviewField].
+    public static List<MetadataResponseTopic> overview(RequestSender kafka) throws IOException, InterruptedException {
+        return sorted(ask(kafka, TopicOverviewField.request()));
+    }
+
+    /// The names of all topics that the client may describe, sorted.
+    public static List<String> names(RequestSender kafka) throws IOException, InterruptedException {
+        return overview(kafka).stream().map(MetadataResponseTopic::name).toList();
+    }
+
+    /// Those of the topics that exist and that the client may describe, by name.
+    public static List<MetadataResponseTopic> among(RequestSender kafka, List<String> names)
+            throws IOException, InterruptedException {
+        var request = new MetadataRequestData().setAllowAutoTopicCreation(false);
+        for (var name : names) request.topics().add(new MetadataRequestTopic().setName(name));
+        return sorted(ask(kafka, request)).stream()
+                .filter(topic -> topic.errorCode() == Errors.NONE.code())
+                .toList();
+    }
+
+    /// Topics of an [#overview] with all their partitions, in any order. Deleted topics may be missing.
+    public static List<MetadataResponseTopic> complete(RequestSender kafka, List<MetadataResponseTopic> topics)
+            throws IOException, InterruptedException {
+        var complete = new ArrayList<MetadataResponseTopic>();
+        var shortened = new ArrayList<String>();
+        for (var topic : topics) {
+            if (topic.partitions().size() == TopicOverviewField.partitionCount(topic)) complete.add(topic);
+            else shortened.add(topic.name());
+        }
+        if (!shortened.isEmpty()) complete.addAll(among(kafka, shortened));
+        return complete;
+    }
+
+    /// How many partitions each node leads and holds.
+    public static ReplicaCounts countReplicas(RequestSender kafka) throws IOException, InterruptedException {
+        return ReplicaCounts.of(
+                kafka.send(Call.of(PrivateTag.REPLICA_COUNTS.add(TopicOverviewField.request())), TIMEOUT));
+    }
+
+    private static List<MetadataResponseTopic> sorted(List<MetadataResponseTopic> topics) {
+        return topics.stream()
                 .sorted(Comparator.comparing(MetadataResponseTopic::name))
                 .toList();
     }

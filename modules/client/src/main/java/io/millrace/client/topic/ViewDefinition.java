@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.jspecify.annotations.Nullable;
 
 /// What a view shows.
@@ -20,11 +19,7 @@ public record ViewDefinition(String source, String filter) {
 
     /// All views, by name. Views whose settings the user may not see are left out.
     public static SortedMap<String, ViewDefinition> all(RequestSender kafka) throws IOException, InterruptedException {
-        return among(
-                kafka,
-                TopicMetadata.all(kafka).stream()
-                        .map(MetadataResponseTopic::name)
-                        .toList());
+        return among(kafka, TopicMetadata.names(kafka));
     }
 
     /// Null if the topic is not known to be a view.
@@ -33,7 +28,8 @@ public record ViewDefinition(String source, String filter) {
         return among(kafka, List.of(topic)).get(topic);
     }
 
-    private static SortedMap<String, ViewDefinition> among(RequestSender kafka, List<String> topics)
+    /// Those of the topics that are known to be views.
+    public static SortedMap<String, ViewDefinition> among(RequestSender kafka, List<String> topics)
             throws IOException, InterruptedException {
         var views = new TreeMap<String, ViewDefinition>();
         Setting.ofTopics(kafka, topics, List.of(ViewSettings.SOURCE.name(), ViewSettings.FILTER.name()))

@@ -96,12 +96,21 @@ final class GroupDescriptions {
         var types = toLowerCase(list.types());
         var listed = new ArrayList<ListedGroup>();
         for (var group : groups) {
+            if (!list.topic().isEmpty() && !reads(group, list.topic())) continue;
             var description = toListedGroup(group);
             if (!types.isEmpty() && !types.contains(description.type())) continue;
             if (!states.isEmpty() && !states.contains(description.state().toLowerCase(Locale.ROOT))) continue;
             listed.add(description);
         }
         return Decision.reply(list.token(), new Listed(listed));
+    }
+
+    private static boolean reads(Group group, String topic) {
+        return group.offsets().committedTopics().contains(topic)
+                || group.isSubscribedTo(topic)
+                || (group instanceof ShareGroup share
+                        && share.statePartitions().topics().values().stream()
+                                .anyMatch(state -> state.name().equals(topic)));
     }
 
     private static ListedGroup toListedGroup(Group group) {

@@ -94,7 +94,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -220,14 +219,18 @@ public final class GroupStateMachine implements StateMachine<GroupCommand, Group
         return memory;
     }
 
-    /// Visits the committed offsets of some groups, for metrics such as consumer lag.
-    public void forEachOffset(Predicate<String> isWanted, OffsetVisitor reader) {
-        for (var group : groups.values()) {
-            if (!isWanted.test(group.id())) continue;
-            group.offsets()
-                    .forEach((topic, offsets) -> offsets.forEach(
-                            (partition, offset) -> reader.onOffset(group.id(), topic, partition, offset)));
-        }
+    /// Passes on the committed offsets of a group, if it exists.
+    public void forEachOffset(String id, OffsetVisitor reader) {
+        var group = groups.get(id);
+        if (group == null) return;
+        group.offsets()
+                .forEach((topic, offsets) ->
+                        offsets.forEach((partition, offset) -> reader.onOffset(id, topic, partition, offset)));
+    }
+
+    /// A copy of the ids of all groups.
+    public List<String> groupIds() {
+        return List.copyOf(groups.keySet());
     }
 
     /// Passes on in which partitions each share group has state.

@@ -41,6 +41,7 @@ import io.millrace.http.rest.metrics.MetricsRoutes;
 import io.millrace.http.rest.metrics.MetricsSources;
 import io.millrace.http.rest.queue.QueueRoutes;
 import io.millrace.http.rest.route.DryRun;
+import io.millrace.http.rest.route.ListPage;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RequestBodies;
 import io.millrace.http.rest.route.RestRequest;
@@ -120,16 +121,16 @@ public final class RestApi implements HttpHandler, AutoCloseable {
         routes.add("GET", "topics/{topic}/delayed", none, DelayedRoutes::count);
         routes.add("DELETE", "topics/{topic}/delayed", none, DelayedRoutes::purge);
         routes.add("GET", "topics/{topic}/delayed/messages", DelayedRoutes.PARAMETERS, DelayedRoutes::list);
-        routes.add("GET", "topics", none, TopicRoutes::list);
+        routes.add("GET", "topics", TopicRoutes.LIST_PARAMETERS, TopicRoutes::list);
         routes.add("POST", "topics", DryRun.PARAMETERS, TopicChangeRoutes::create);
         routes.add("GET", "topics/{topic}", none, TopicRoutes::describe);
         routes.add("PATCH", "topics/{topic}", DryRun.PARAMETERS, TopicChangeRoutes::change);
         routes.add("DELETE", "topics/{topic}", DryRun.PARAMETERS, TopicChangeRoutes::delete);
-        routes.add("GET", "consumer-groups", none, GroupRoutes::list);
+        routes.add("GET", "consumer-groups", ListPage.PARAMETERS, GroupRoutes::list);
         routes.add("GET", "consumer-groups/{group}", none, GroupRoutes::describe);
         routes.add("DELETE", "consumer-groups/{group}", DryRun.PARAMETERS, GroupRoutes::delete);
         routes.add("DELETE", "consumer-groups/{group}/membership", Set.of("member_id"), members::leave);
-        routes.add("GET", "consumer-groups/{group}/offsets", Set.of("topic"), GroupOffsetRoutes::list);
+        routes.add("GET", "consumer-groups/{group}/offsets", Set.of("topic", "max_ages"), GroupOffsetRoutes::list);
         routes.add("POST", "consumer-groups/{group}/offsets", none, GroupOffsetRoutes::commit);
         routes.add(
                 "DELETE",
@@ -146,7 +147,7 @@ public final class RestApi implements HttpHandler, AutoCloseable {
                 "POST", "share-groups/{group}/receive", MessageDecoding.PARAMETERS, new ReceiveRoute(shares, decoder));
         for (var kind : AcknowledgeRoute.Kind.values())
             routes.add("POST", "share-groups/{group}/" + kind.path(), none, new AcknowledgeRoute(shares, kind));
-        routes.add("GET", "queues", none, QueueRoutes::list);
+        routes.add("GET", "queues", ListPage.PARAMETERS, QueueRoutes::list);
         routes.add("POST", "queues", Set.of("dry_run"), QueueRoutes::create);
         routes.add("GET", "queues/{queue}", none, QueueRoutes::describe);
         routes.add("PATCH", "queues/{queue}", Set.of("dry_run"), QueueRoutes::change);

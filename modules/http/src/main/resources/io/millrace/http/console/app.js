@@ -112,7 +112,7 @@ function askForLogin(reason, closable = false) {
     submit: async ({name, password}) => {
       login(name, password);
       try {
-        await get('consumer-groups');
+        await get('consumer-groups', {max: 1});
       } catch (problem) {
         if (problem.status === 401) {
           logout();

@@ -5,47 +5,61 @@ import {get, path} from './api.js';
 import {Table} from './table.js';
 import {count, duration} from './format.js';
 
-/// The lag of further groups is shown on their own pages.
-const MAX_MEASURED = 100;
+/// The age of a lag takes a read of the partition. The groups of a page share so many reads.
+const MAX_AGES = 200;
+
+const REQUESTS_AT_A_TIME = 4;
 
 export async function show(container, {signal, fail}) {
   const search = h('input', {type: 'search', placeholder: 'Filter by name', 'aria-label': 'Filter by name'});
   const internal = h('input', {type: 'checkbox', name: 'internal'});
   let groups = [];
   const lags = new Map();
+  let unmeasured = [];
   const table = new Table({
     label: 'Consumer groups',
     key: group => group.group_id,
+    onTurn: () => measurePage(),
     empty: 'No consumer groups. They appear when a client reads as a member of one.',
     columns: [
       {name: 'Group', sort: group => group.group_id, cell: groupName},
       {name: 'State', sort: group => group.state, cell: group => stateBadge(group.state)},
       {name: 'Topics', wide: true, cell: group => lags.get(group.group_id)?.topics.join(', ') ?? '–'},
       {name: 'Lag', number: true, sort: group => lags.get(group.group_id)?.records, cell: group => count(lags.get(group.group_id)?.records)},
-      {name: 'Behind', number: true, sort: group => lags.get(group.group_id)?.seconds, cell: group => duration(lags.get(group.group_id)?.seconds)},
+      {name: 'Behind', number: true, sort: group => lags.get(group.group_id)?.seconds, cell: group => age(lags.get(group.group_id))},
     ],
   });
   const shown = () => groups.filter(group =>
     group.group_id.toLowerCase().includes(search.value.trim().toLowerCase()) && (internal.checked || !group.internal));
   const update = () => table.update(shown());
-  search.addEventListener('input', update);
-  internal.addEventListener('change', update);
+  const measure = async ({group_id: id}) => {
+    try {
+      const query = {max_ages: Math.ceil(MAX_AGES / table.visible.length)};
+      const {offsets, uncommitted} = await get(path`consumer-groups/${id}/offsets`, query, signal);
+      lags.set(id, total([...offsets, ...uncommitted]));
+    } catch {
+      lags.delete(id); // the group was deleted meanwhile, or has no coordinator now
+    }
+  };
+  const measurePage = async () => {
+    const own = unmeasured = [...table.visible];
+    await Promise.all(Array.from({length: REQUESTS_AT_A_TIME}, async () => {
+      while (own === unmeasured && own.length && !signal.aborted) await measure(own.shift());
+    }));
+    update();
+  };
+  for (const filter of [search, internal]) filter.addEventListener('input', () => { update(); table.turnTo(0); });
   container.append(h('div', {class: 'title'}, h('h1', null, 'Consumer groups')),
     h('div', {class: 'filters'}, search, h('label', null, internal, ' Internal groups')), table.element);
   await every(5, signal, async () => {
     groups = (await get('consumer-groups', {}, signal)).groups;
     update();
-    for (const group of shown().slice(0, MAX_MEASURED)) {
-      try {
-        const {offsets, uncommitted} = await get(path`consumer-groups/${group.group_id}/offsets`, {}, signal);
-        lags.set(group.group_id, total([...offsets, ...uncommitted]));
-      } catch (error) {
-        if (error.name === 'AbortError') return;
-        lags.delete(group.group_id); // the group was deleted meanwhile, or has no coordinator now
-      }
-    }
-    update();
+    await measurePage();
   }, fail);
+}
+
+function age(lag) {
+  return (lag?.seconds && lag.lacksAges ? '≥ ' : '') + duration(lag?.seconds);
 }
 
 export function groupLink(group) {
@@ -71,6 +85,7 @@ export function total(offsets) {
     records: offsets.reduce((sum, offset) => sum === null || offset.lag === null ? null : sum + offset.lag,
       offsets.length ? 0 : null),
     seconds: ages.length ? Math.max(...ages) : null,
+    lacksAges: ages.length < offsets.length,
     topics: [...new Set(offsets.map(offset => offset.topic))],
   };
 }

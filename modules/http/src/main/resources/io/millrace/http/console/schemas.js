@@ -71,7 +71,7 @@ export function typeOf({schemaType = 'AVRO'}) {
 }
 
 export async function topicNames(signal) {
-  return new Set((await get('topics', {}, signal)).topics.map(topic => topic.name));
+  return new Set((await get('topics', {sizes: false}, signal)).topics.map(topic => topic.name));
 }
 
 /// The topic of a subject, which clients name TOPIC-key, TOPIC-value or TOPIC-full.RecordName; null if it has none.

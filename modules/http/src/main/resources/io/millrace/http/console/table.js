@@ -1,17 +1,29 @@
 // A table whose rows keep their elements when the data changes, so that focus, selection and scrolling stay.
 
 import {h} from './dom.js';
+import {count} from './format.js';
+
+/// A browser takes seconds to lay out thousands of rows.
+const PAGE_ROWS = 100;
 
 /// @param columns [{name, cell: row => text or element, sort: row => number or text, number: true, wide: true}];
 ///                `wide` ones are left out on a phone. There, the first column has a line of its own, unless it is a number
 /// @param key     row => text that identifies it
+/// @param onTurn  called when the user has turned the page or changed the order, so that other rows are `visible`
 export class Table {
-  constructor({columns, key, empty, label, sortBy = 0, descending = false}) {
+  constructor({columns, key, empty, label, sortBy = 0, descending = false, onTurn = () => {}}) {
     this.columns = columns;
     this.key = key;
     this.sortBy = sortBy;
     this.descending = descending;
     this.rows = [];
+    this.visible = [];
+    this.page = 0;
+    this.onTurn = onTurn;
+    this.previous = h('button', {type: 'button', class: 'small', click: () => this.turnTo(this.page - 1)}, 'Previous');
+    this.next = h('button', {type: 'button', class: 'small', click: () => this.turnTo(this.page + 1)}, 'Next');
+    this.range = h('span', {role: 'status'});
+    this.pager = h('div', {class: 'pager'}, this.previous, this.range, this.next);
     this.elements = new Map();
     this.headers = columns.map((column, i) => h('th', {scope: 'col', class: classes(column)},
       column.sort ? h('button', {type: 'button', class: 'sort', click: () => this.sort(i)}, column.name) : column.name));
@@ -24,7 +36,25 @@ export class Table {
   sort(column) {
     this.descending = this.sortBy === column ? !this.descending : Boolean(this.columns[column].number);
     this.sortBy = column;
+    this.turnTo(0);
+  }
+
+  turnTo(page) {
+    this.page = page;
     this.update(this.rows);
+    this.onTurn();
+  }
+
+  selectPage() {
+    const last = Math.max(0, Math.ceil(this.rows.length / PAGE_ROWS) - 1);
+    this.page = Math.min(this.page, last);
+    const first = this.page * PAGE_ROWS;
+    this.visible = this.sorted().slice(first, first + PAGE_ROWS);
+    this.previous.disabled = this.page === 0;
+    this.next.disabled = this.page === last;
+    fill(this.range, `${count(first + 1)} to ${count(first + this.visible.length)} of ${count(this.rows.length)}`);
+    if (last === 0) this.pager.remove();
+    else if (!this.pager.parentNode) this.element.append(this.pager);
   }
 
   update(rows) {
@@ -33,9 +63,9 @@ export class Table {
       if (i === this.sortBy) header.setAttribute('aria-sort', this.descending ? 'descending' : 'ascending');
       else header.removeAttribute('aria-sort');
     });
-    const sorted = this.sorted();
+    this.selectPage();
     const elements = new Map();
-    for (const row of sorted) {
+    for (const row of this.visible) {
       const key = this.key(row);
       const element = this.elements.get(key) || h('tr', null, this.columns.map(column => h('td', {class: classes(column), 'data-name': column.name})));
       this.columns.forEach((column, i) => fill(element.children[i], column.cell(row)));

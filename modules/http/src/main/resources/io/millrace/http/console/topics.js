@@ -8,20 +8,30 @@ import {openDialog, field} from './dialog.js';
 import {note} from './note.js';
 import {topicRates} from './metrics.js';
 
+/// With more partitions, only the topics that the table has shown have a size.
+const MAX_MEASURED_PARTITIONS = 20_000;
+
+/// So many of the longest names fit into a URL.
+const NAMES_PER_REQUEST = 25;
+
 export async function show(container, {query, signal, fail}) {
   const search = h('input', {type: 'search', placeholder: 'Filter by name', 'aria-label': 'Filter by name', value: query.get('name') || ''});
   const internal = h('input', {type: 'checkbox'});
   let topics = [];
   let rates = null;
+  const sizes = new Map();
+  const isLarge = () => topics.reduce((sum, topic) => sum + topic.num_partitions, 0) > MAX_MEASURED_PARTITIONS;
+  const hint = h('p', {class: 'summary', hidden: true}, 'Sizes are read page by page, so sorting by size covers the pages that you have seen.');
   const table = new Table({
     label: 'Topics',
     key: topic => topic.name,
+    onTurn: () => measurePage().then(() => fail(null, sizes), error => signal.aborted || fail(error, sizes)),
     empty: 'No topics. Create one, or write a message to one with a client.',
     columns: [
       {name: 'Name', sort: topic => topic.name, cell: topic => [h('a', {href: link(topic.name)}, topic.name), ' ', state(topic)]},
       {name: 'Partitions', number: true, sort: topic => topic.num_partitions, cell: topic => count(topic.num_partitions)},
       {name: 'Replicas', number: true, wide: true, sort: topic => topic.replication_factor, cell: topic => count(topic.replication_factor)},
-      {name: 'Size', number: true, sort: topic => topic.size_bytes, cell: topic => bytes(topic.size_bytes)},
+      {name: 'Size', number: true, sort: topic => sizes.get(topic.name), cell: topic => bytes(sizes.get(topic.name))},
       {name: 'In', number: true, sort: topic => rates?.[topic.name]?.in ?? 0, cell: topic => perSecond(rates, topic.name, 'in')},
       {name: 'Out', number: true, wide: true, sort: topic => rates?.[topic.name]?.out ?? 0, cell: topic => perSecond(rates, topic.name, 'out')},
     ],
@@ -30,15 +40,26 @@ export async function show(container, {query, signal, fail}) {
     const wanted = search.value.trim().toLowerCase();
     table.update(topics.filter(topic => topic.name.toLowerCase().includes(wanted) && (internal.checked || !isInternal(topic))));
   };
-  search.addEventListener('input', update);
-  internal.addEventListener('change', update);
+  const measure = async selection => {
+    for (const topic of (await get('topics', selection, signal)).topics) sizes.set(topic.name, topic.size_bytes);
+  };
+  const measurePage = async () => {
+    if (!isLarge()) return;
+    const names = table.visible.map(topic => topic.name);
+    while (names.length) await measure({names: names.splice(0, NAMES_PER_REQUEST).join(',')});
+    update();
+  };
+  for (const filter of [search, internal]) filter.addEventListener('input', () => { update(); table.turnTo(0); });
   container.append(
     h('div', {class: 'title'}, h('h1', null, 'Topics'), h('button', {type: 'button', class: 'primary', click: createTopic}, 'Create a topic')),
     h('div', {class: 'filters'}, search, h('label', null, internal, ' Internal topics')),
-    table.element);
+    table.element, hint);
   await every(5, signal, async () => {
-    [topics, rates] = await Promise.all([get('topics', {}, signal).then(all => all.topics), topicRates(signal)]);
+    [topics, rates] = await Promise.all([get('topics', {sizes: false}, signal).then(all => all.topics), topicRates(signal)]);
+    hint.hidden = !isLarge();
+    if (!isLarge()) await measure({});
     update();
+    await measurePage();
   }, fail);
 }
 

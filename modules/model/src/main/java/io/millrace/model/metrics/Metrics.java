@@ -29,6 +29,11 @@ public interface Metrics {
     /// Only implementations that export metrics need them.
     default void clientSamples(Supplier<List<ClientSample>> read) {}
 
+    /// How many metrics with one name are exported at most.
+    default int maxSeries() {
+        return Integer.MAX_VALUE;
+    }
+
     /// Removes all metrics of `name` with exactly these labels, such as those of a deleted topic.
     void remove(String name, String... labels);
 

@@ -103,20 +103,18 @@ public final class QueueGauges implements AutoCloseable {
     }
 
     private Map<Series, Long> count(List<String> queues) throws InterruptedException {
-        var queries = new QueueQueries(kafka);
         var counted = new HashMap<Series, Long>();
-        for (var queue : queues) {
-            try {
-                var counts = queries.describe(queue).counts();
+        try {
+            for (var queue : new QueueQueries(kafka).summarize(queues)) {
                 for (var figure : Figure.values()) {
-                    var value = figure.in(counts);
-                    if (value != null) counted.put(new Series(figure, queue), value);
+                    var value = figure.in(queue.counts());
+                    if (value != null) counted.put(new Series(figure, queue.name()), value);
                 }
-            } catch (IOException e) {
-                LOG.debug("queue {} is not counted", queue, e);
-            } catch (RuntimeException e) {
-                LOG.error("counting queue {} failed", queue, e);
             }
+        } catch (IOException e) {
+            LOG.debug("the queues are not counted", e);
+        } catch (RuntimeException e) {
+            LOG.error("counting the queues failed", e);
         }
         return counted;
     }

@@ -176,7 +176,14 @@ public sealed interface GroupCommand
     ///
     /// @param states names of states in any case; empty for all
     /// @param types  names of group types in any case; empty for all
-    record ListAll(long token, Set<String> states, Set<String> types) implements GroupCommand {}
+    ///
+    /// @param topic only the groups that subscribe to it, or have offsets in it; empty for all
+    record ListAll(long token, Set<String> states, Set<String> types, String topic) implements GroupCommand {
+
+        public ListAll(long token, Set<String> states, Set<String> types) {
+            this(token, states, types, "");
+        }
+    }
 
     /// DeleteGroups, for one group without members; also deletes its offsets. Answered by [GroupResponse.Done].
     record Delete(long token, String group) implements GroupCommand {}

@@ -12,12 +12,12 @@ import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonOutput;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.wire.LogDirStatusField;
+import io.millrace.wire.ReplicaCounts;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.jspecify.annotations.Nullable;
 
 /// `GET /api/v1/nodes` and `GET /api/v1/cluster`: the nodes, and what is wrong with the cluster.
@@ -29,15 +29,15 @@ public final class ClusterRoutes {
     public static RestResponse nodes(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var nodes = NodeStatus.all(kafka);
-        var partitions = ClusterState.partitionsOf(TopicMetadata.all(kafka));
+        var counts = TopicMetadata.countReplicas(kafka);
         return RestResponse.json(200, out -> {
             out.startObject().startArray("nodes");
-            for (var node : nodes) write(node, partitions, out);
+            for (var node : nodes) write(node, counts, out);
             out.endArray().endObject();
         });
     }
 
-    private static void write(NodeStatus node, List<MetadataResponsePartition> partitions, JsonOutput out) {
+    private static void write(NodeStatus node, ReplicaCounts counts, JsonOutput out) {
         out.startObject()
                 .field("id", node.id())
                 .field("host", node.node().host())
@@ -49,8 +49,8 @@ public final class ClusterRoutes {
         node.isCordoned()
                 .ifPresentOrElse(isCordoned -> out.field("cordoned", isCordoned), () -> out.nullField("cordoned"));
         out.field("moves_to", emptyToNull(node.movesTo()))
-                .field("leaders", node.leads(partitions))
-                .field("replicas", node.holds(partitions))
+                .field("leaders", counts.leads(node.id()))
+                .field("replicas", counts.holds(node.id()))
                 .startArray("disks");
         for (var disk : node.disks()) write(disk, out);
         out.endArray().startArray("roles");
@@ -86,7 +86,7 @@ public final class ClusterRoutes {
         var cluster = ClusterState.of(kafka);
         var level = kafka.image().level();
         var problems = ClusterProblem.find(cluster, level);
-        var health = PartitionHealth.ofMetadata(cluster.partitions());
+        var health = PartitionHealth.ofMetadata(ClusterState.partitionsOf(cluster.topics()));
         return RestResponse.json(200, out -> {
             out.startObject()
                     .field("cluster_id", kafka.image().clusterId())
@@ -102,7 +102,7 @@ public final class ClusterRoutes {
                                     .filter(node -> node.state().isRunning())
                                     .count())
                     .field("topics", cluster.topics().size())
-                    .field("partitions", health.total())
+                    .field("partitions", ClusterState.countPartitions(cluster.topics()))
                     .field("offline_partitions", health.offline())
                     .field("under_replicated_partitions", health.underReplicated())
                     .startArray("problems");

@@ -43,6 +43,7 @@ public final class GroupOffsetRoutes {
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
         var kafka = request.kafka();
         var group = request.parameter("group");
+        long maxAges = request.number("max_ages", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
         var offsets = GroupOffsets.read(kafka, group, false);
         if (offsets.committed().isEmpty()) offsets = GroupOffsets.read(kafka, group);
         var members = offsets.isShared()
@@ -51,7 +52,7 @@ public final class GroupOffsetRoutes {
                         .map(GroupDescription::members)
                         .orElse(List.of());
         var lags = GroupLag.read(kafka, offsets, members, topic -> isSelected(request, topic));
-        var ages = UnreadMessages.agesSeconds(kafka, lags);
+        var ages = UnreadMessages.agesSeconds(kafka, UnreadMessages.furthestBehind(lags, maxAges));
         var committed = new ArrayList<Object>();
         var uncommitted = new ArrayList<Object>();
         for (var lag : lags) {

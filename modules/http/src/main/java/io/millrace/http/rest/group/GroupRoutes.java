@@ -10,6 +10,7 @@ import io.millrace.client.plan.Plan;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.client.queue.QueueStall;
 import io.millrace.http.rest.route.DryRun;
+import io.millrace.http.rest.route.ListPage;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
@@ -28,11 +29,12 @@ public final class GroupRoutes {
 
     /// `GET consumer-groups`: the groups of all nodes.
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
-        var groups = GroupCatalog.read(request.kafka());
+        var page = ListPage.of(request, GroupCatalog.read(request.kafka()), ListedGroup::groupId);
         return RestResponse.json(200, out -> {
             out.startObject().startArray("groups");
-            for (var group : groups) writeSummary(group, out.startObject()).endObject();
-            out.endArray().endObject();
+            for (var group : page.items())
+                writeSummary(group, out.startObject()).endObject();
+            page.endObject(out.endArray());
         });
     }
 

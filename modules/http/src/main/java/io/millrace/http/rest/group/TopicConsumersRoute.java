@@ -21,7 +21,7 @@ public final class TopicConsumersRoute {
 
     private static final Logger LOG = LoggerFactory.getLogger(TopicConsumersRoute.class);
 
-    /// Every group has to be asked. After this time the others are left out, and the response says so.
+    /// The groups are asked in turn. After this time the others are left out, and the response says so.
     private static final Duration MAX_TIME = Duration.ofSeconds(15);
 
     private record Found(List<TopicConsumer> consumers, boolean isComplete) {}
@@ -48,7 +48,7 @@ public final class TopicConsumersRoute {
         long deadlineNs = System.nanoTime() + MAX_TIME.toNanos();
         var consumers = new ArrayList<TopicConsumer>();
         boolean isComplete = true;
-        for (var group : GroupCatalog.read(kafka)) {
+        for (var group : GroupCatalog.possibleReaders(kafka, topic)) {
             if (System.nanoTime() - deadlineNs >= 0) return new Found(consumers, false);
             try {
                 TopicConsumer.find(kafka, group, topic).ifPresent(consumers::add);

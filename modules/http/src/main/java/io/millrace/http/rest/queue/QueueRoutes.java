@@ -1,6 +1,7 @@
 package io.millrace.http.rest.queue;
 
 import io.millrace.client.FieldNames;
+import io.millrace.client.queue.GroupListing;
 import io.millrace.client.queue.QueueChanges;
 import io.millrace.client.queue.QueueCreation;
 import io.millrace.client.queue.QueueDeletion;
@@ -9,6 +10,7 @@ import io.millrace.client.queue.QueuePurging;
 import io.millrace.client.queue.QueueQueries;
 import io.millrace.http.rest.deadletter.RedriveRoute;
 import io.millrace.http.rest.route.DryRun;
+import io.millrace.http.rest.route.ListPage;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
@@ -24,8 +26,13 @@ public final class QueueRoutes {
     private QueueRoutes() {}
 
     /// `GET queues`: all share groups, with their messages by state.
-    public static RestResponse list(RestRequest request) throws IOException, InterruptedException {
-        return RestResponse.ofTree(200, documents().listing(new QueueQueries(request.kafka()).list()));
+    public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
+        var groups = GroupListing.read(request.kafka());
+        var page = ListPage.of(request, groups.shareGroups(), name -> name);
+        var queues = new QueueQueries(request.kafka()).summarize(page.items());
+        var tree = documents().listing(new QueueQueries.Listing(queues, groups.silentNodes()));
+        if (page.hasMore()) tree.put("more", true);
+        return RestResponse.ofTree(200, tree);
     }
 
     private static QueueDocuments documents() {

@@ -5,28 +5,39 @@ import io.millrace.client.config.Setting;
 import io.millrace.client.topic.OffsetLookup;
 import io.millrace.client.topic.PartitionSizes;
 import io.millrace.client.topic.TopicMetadata;
+import io.millrace.http.rest.route.ListPage;
 import io.millrace.http.rest.route.Problem;
 import io.millrace.http.rest.route.RestRequest;
 import io.millrace.http.rest.route.RestResponse;
 import io.millrace.json.JsonOutput;
+import io.millrace.wire.TopicOverviewField;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 
 /// `GET /api/v1/topics` and `GET /api/v1/topics/{topic}`: the topics with their partitions, sizes and settings.
 public final class TopicRoutes {
 
+    public static final Set<String> LIST_PARAMETERS = Set.of("after", "max", "names", "sizes");
+
     private TopicRoutes() {}
 
     /// `GET topics`: a summary of each topic.
     public static RestResponse list(RestRequest request) throws Problem, IOException, InterruptedException {
-        var topics = TopicMetadata.all(request.kafka());
-        var sizes = PartitionSizes.of(request.kafka(), topics);
+        var kafka = request.kafka();
+        boolean wantsSizes = request.flag("sizes", true);
+        var names = request.option("names");
+        var all = names.isPresent()
+                ? TopicMetadata.among(kafka, List.of(names.get().split(",", -1)))
+                : TopicMetadata.overview(kafka);
+        var page = ListPage.of(request, all, MetadataResponseTopic::name);
+        var sizes = PartitionSizes.of(kafka, wantsSizes ? TopicMetadata.complete(kafka, page.items()) : List.of());
         return RestResponse.json(200, out -> {
             out.startObject().startArray("topics");
-            for (var topic : topics) {
+            for (var topic : page.items()) {
                 writeSummary(topic, out.startObject());
                 var health = PartitionHealth.ofMetadata(topic.partitions());
                 out.field("offline_partitions", health.offline())
@@ -34,7 +45,7 @@ public final class TopicRoutes {
                         .optionalField("size_bytes", sizes.ofTopic(topic.name()))
                         .endObject();
             }
-            out.endArray().endObject();
+            page.endObject(out.endArray());
         });
     }
 
@@ -90,12 +101,12 @@ public final class TopicRoutes {
     }
 
     private static void writeSummary(MetadataResponseTopic topic, JsonOutput out) {
-        var partitions = topic.partitions();
+
         out.field("name", topic.name())
                 .field("topic", topic.name())
                 .field("topic_id", topic.topicId().toString())
                 .field("internal", topic.isInternal())
-                .field("num_partitions", partitions.size())
+                .field("num_partitions", TopicOverviewField.partitionCount(topic))
                 .field("replication_factor", TopicMetadata.replicationFactor(topic));
     }
 
