@@ -24,7 +24,7 @@ COMMANDS = {
 ROUTES = {
     "topics": "topics", "groups": "consumer-groups", "queues": "queues", "dlq": "dlq", "nodes": "nodes",
     "cluster": "cluster", "why_group": "consumer-groups/group0/why", "why_topic": "topics/topic0/why",
-    "why_queue": "consumer-groups/queue0/why", "consumers": "topics/topic0/consumers",
+    "why_queue": "consumer-groups/queue0/why", "consumers": "topics/topic0/consumers", "storage": "storage",
 }
 
 
@@ -40,8 +40,8 @@ def request(cluster, path, body=None):
 
 
 def command(cluster, words):
-    ended = subprocess.run([tools.MILLRACE_JARS.parent / "bin/millrace", *words.split(), "-b", cluster.bootstrap],
-                           capture_output=True, text=True)
+    launcher = tools.MILLRACE_JARS.parent / "bin/millrace"
+    ended = subprocess.run([launcher, *words.split(), "--bootstrap", cluster.bootstrap], capture_output=True, text=True)
     if not ended.stdout or (ended.returncode and not words.startswith("why")):  # why exits with 1 if it finds a cause
         raise Failed(f"{words}: {ended.stderr}")
 
@@ -99,4 +99,5 @@ TABLE = Table(
     [*(Row(f"`{words}`", f"cli_{name} rest_{name}", "command line; REST, s", "median_s")
        for name, words in COMMANDS.items()),
      Row("the groups that read a topic", "rest_consumers", "REST, s", "median_s"),
+     Row("the storage of all topics", "rest_storage", "REST, s", "median_s"),
      Row("a scrape of the metrics", "scrape", "s; MB; groups with a lag", "median_s", "MB", "groups")])

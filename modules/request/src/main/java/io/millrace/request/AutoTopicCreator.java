@@ -24,14 +24,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Creates topics on demand: those that clients request metadata for (`auto.create.topics.enable`), and the
 /// internal topics of the coordinators.
 public final class AutoTopicCreator {
+
+    private static final Logger LOG = LoggerFactory.getLogger(AutoTopicCreator.class);
 
     /// The minimum for all topics here. Kafka allows less for `__transaction_state`.
     private static final int MIN_SEGMENT_BYTES = 1 << 20;
@@ -54,6 +59,9 @@ public final class AutoTopicCreator {
     private final MetadataBarrier barrier;
     private final EffectiveConfig configs;
     private final Supplier<Uuid> newIds;
+
+    /// Whether a refusal was logged since the last creation. All event loops share it.
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     public AutoTopicCreator(Quorum quorum, Shards shards, EffectiveConfig configs, Supplier<Uuid> newIds) {
         this(
@@ -264,6 +272,13 @@ public final class AutoTopicCreator {
         return new NewTopic(name, newTopicId(), partitions, replicas, List.of(), List.copyOf(all));
     }
 
+    /// A Metadata response has no field for the reason, and clients ask again and again.
+    private void warnIfRefused(ControllerResponse.CreatedTopic topic) {
+        if (topic.code() == Errors.NONE) hasWarned.set(false);
+        else if (topic.code() == Errors.POLICY_VIOLATION && !hasWarned.getAndSet(true))
+            LOG.warn("topic {} is not created on demand: {}", topic.name(), topic.message());
+    }
+
     private Promise<Map<String, Errors>> create(Shard caller, List<NewTopic> topics) {
         var image = caller.image();
         return creation.submit(
@@ -278,6 +293,7 @@ public final class AutoTopicCreator {
                         return Promise.completed(codes);
                     }
                     created.forEach(topic -> codes.put(topic.name(), topic.code()));
+                    created.forEach(this::warnIfRefused);
                     return barrier.whenUsable(
                                     caller,
                                     created.stream()

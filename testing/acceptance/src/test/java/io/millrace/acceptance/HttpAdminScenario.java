@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,6 +81,21 @@ class HttpAdminScenario {
                     });
             assertEquals("[2,1]", values(api.get("topics?names=dlq.a,missing,c").at("/topics"), "num_partitions"));
             assertTrue(api.get("topics?sizes=false").at("/topics/0/size_bytes").isNull());
+        }
+    }
+
+    @Test
+    void aTopicBeyondTheHeapIsRefusedWithTheRemedy() throws IOException {
+        int port = Ports.free();
+        var settings = "listeners=PLAINTEXT://127.0.0.1:%d\nhttp.listen=127.0.0.1:%d\nlog.dirs=%s"
+                .formatted(Ports.free(), port, directory.resolve("data"));
+        try (var _ = Millrace.start(directory, settings, "-Xmx90m")) {
+            var api = new HttpApi(path -> URI.create("http://127.0.0.1:" + port + path), Map.of());
+
+            var detail = api.send("POST", "topics", "{\"name\": \"wide\", \"num_partitions\": 10000}")
+                    .at("/detail");
+
+            assertTrue(detail.contains("10,000 replicas") && detail.contains("-Xmx"), detail);
         }
     }
 

@@ -125,6 +125,7 @@ final class ConfigChanges {
             Function<T, Outcome> outcomeOf,
             boolean validateOnly) {
         var records = new ArrayList<MetadataRecord>();
+        var budget = new HeapBudget(image);
         var results = new ArrayList<AlteredConfigs>();
         var duplicates = DuplicateItems.find(requested.stream().map(resourceOf).toList());
         for (var item : requested) {
@@ -141,7 +142,8 @@ final class ConfigChanges {
                                 .or(() -> validate(image, resource, image.config(resource), all));
                         if (error.isEmpty() && resource.kind() == Kind.TOPIC)
                             error = MirrorSettings.checkChange(
-                                    image, resource.name(), changedNames(image.config(resource), all));
+                                            image, resource.name(), changedNames(image.config(resource), all))
+                                    .or(() -> ReplicationFactorChange.admit(image, resource.name(), all, budget));
                         if (error.isEmpty()) addChanges(resource, image.config(resource), all, records);
                     }
                 }

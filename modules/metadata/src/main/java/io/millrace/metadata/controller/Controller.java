@@ -77,6 +77,7 @@ public final class Controller {
             case AllocateNodeId allocate -> NodeRules.allocateId(image, allocate);
             case RegisterNode register -> NodeRules.register(image, register, nowMs);
             case ActivateNode activate -> NodeRules.activate(image, activate);
+            case NodeCommand.ReportHeap report -> NodeRules.reportHeap(image, report);
             case FenceNode fence -> NodeRules.fence(image, fence);
             case ResignNode resignation -> NodeRules.resign(image, resignation);
             case UnregisterNode unregister -> NodeRemoval.unregister(image, unregister);

@@ -98,6 +98,7 @@ public final class ControllerCommandCodec {
             case AddDeadLetterSources _, ReportScannedDeadLetters _ -> ClusterLevel.PROVENANCE;
             case RequestComparison _, ElectByLogs _ -> ClusterLevel.VERIFIED_REPLICAS;
             case TopicCommand.ReserveTopic _, TopicCommand.FillTopic _ -> ClusterLevel.CONSISTENT_BACKUPS;
+            case NodeCommand.ReportHeap _ -> ClusterLevel.LARGE_CLUSTERS;
             case LinkCommand _ -> ClusterLevel.LINKS;
             case StoreCommand _ -> ClusterLevel.OBJECT_STORAGE;
             case ElectLeaders election
@@ -138,6 +139,12 @@ public final class ControllerCommandCodec {
                 out.number(id);
                 out.uuid(incarnation);
                 yield 4;
+            }
+            case NodeCommand.ReportHeap(int id, var incarnation, long heapBytes) -> {
+                out.number(id);
+                out.uuid(incarnation);
+                out.number(heapBytes);
+                yield 80;
             }
             case FenceNode(int id, var incarnation, var reason) -> {
                 out.number(id);
@@ -347,6 +354,7 @@ public final class ControllerCommandCodec {
             case 2 -> new AllocateNodeId(in.uuid());
             case 3 -> registerNode(in);
             case 4 -> new ActivateNode(in.number(), in.uuid());
+            case 80 -> new NodeCommand.ReportHeap(in.number(), in.uuid(), in.longNumber());
             case 5 -> new FenceNode(in.number(), in.uuid(), in.text());
             case 6 -> new ResignNode(in.number(), in.uuid(), true);
             case 7 -> new UnregisterNode(in.number());

@@ -47,6 +47,7 @@ final class MirrorCreation {
         var records = new ArrayList<MetadataRecord>();
         var results = new ArrayList<CreatedTopic>();
         var missing = new LinkedHashMap<Uuid, SourceTopic>();
+        var budget = new HeapBudget(image);
         var placement = new ReplicaPlacement(image, image.topics().size());
         for (var source : command.topics()) {
             var existing = MirroredTopic.find(image, source.id()).orElse(null);
@@ -58,7 +59,11 @@ final class MirrorCreation {
                                 results.add(TopicCreation.rejected(source.name(), error.code(), error.message())));
                 if (source.partitions() <= existing.topic().partitions().size()) continue;
                 var grown = PartitionCreation.create(
-                        image, new NewPartitions(existing.name(), source.partitions(), null), placement, records);
+                        image,
+                        new NewPartitions(existing.name(), source.partitions(), null),
+                        placement,
+                        budget,
+                        records);
                 results.add(TopicCreation.rejected(source.name(), grown.code(), grown.message()));
             }
         }

@@ -107,6 +107,9 @@ public sealed interface NodeCommand extends ControllerCommand {
         }
     }
 
+    /// Reports the heap of a node, which limits its replicas. Response: [ControllerResponse.Done].
+    record ReportHeap(int id, Uuid incarnation, long heapBytes) implements NodeCommand {}
+
     /// Activates a node that is ready to serve, and can write to its disk. Response: [ControllerResponse.Done].
     record ActivateNode(int id, Uuid incarnation) implements NodeCommand {}
 

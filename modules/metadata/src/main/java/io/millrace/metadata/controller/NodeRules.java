@@ -14,6 +14,7 @@ import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.MetadataRecord;
 import io.millrace.metadata.image.MetadataRecord.NodeIdAllocated;
@@ -117,7 +118,17 @@ final class NodeRules {
     private static Node node(RegisterNode command, @Nullable Node before, NodeState state) {
         var directoryId =
                 before == null || isKnown(command.directoryId()) ? command.directoryId() : before.directoryId();
-        return new Node(command.id(), command.incarnation(), directoryId, command.rack(), command.endpoints(), state);
+        return new Node(command.id(), command.incarnation(), directoryId, command.rack(), command.endpoints(), state)
+                .withHeap(before == null ? 0 : before.heapBytes());
+    }
+
+    static ControllerResult reportHeap(ClusterImage image, NodeCommand.ReportHeap command) {
+        if (!image.level().includes(ClusterLevel.LARGE_CLUSTERS))
+            return ControllerResult.refused(Errors.UNSUPPORTED_VERSION, "the upgrade of the cluster is not complete");
+        var error = validateIncarnation(image, command.id(), command.incarnation());
+        if (error != null) return ControllerResult.responseOnly(error);
+        var node = image.node(command.id()).orElseThrow();
+        return ControllerResult.done(List.of(new NodeRegistered(node.withHeap(command.heapBytes()))));
     }
 
     static ControllerResult activate(ClusterImage image, ActivateNode command) {

@@ -22,6 +22,7 @@ final class PartitionCreation {
     private PartitionCreation() {}
 
     static ControllerResult create(ClusterImage image, CreatePartitions command) {
+        var budget = new HeapBudget(image);
         var placement = new ReplicaPlacement(image, command.seed());
         var records = new ArrayList<MetadataRecord>();
         var results = new ArrayList<GrownTopic>();
@@ -46,7 +47,7 @@ final class PartitionCreation {
                                     requested.topic(),
                                     Errors.POLICY_VIOLATION,
                                     requested.topic() + " is a mirror: add the partitions at its source.")
-                            : create(image, requested, placement, records));
+                            : create(image, requested, placement, budget, records));
         }
         duplicates.forEach(name -> results.add(new GrownTopic(name, Errors.INVALID_REQUEST, "Duplicate topic name.")));
         return new ControllerResult(
@@ -54,7 +55,11 @@ final class PartitionCreation {
     }
 
     static GrownTopic create(
-            ClusterImage image, NewPartitions requested, ReplicaPlacement placement, List<MetadataRecord> records) {
+            ClusterImage image,
+            NewPartitions requested,
+            ReplicaPlacement placement,
+            HeapBudget budget,
+            List<MetadataRecord> records) {
         if (image.view(requested.topic()).isPresent())
             return new GrownTopic(
                     requested.topic(),
@@ -72,7 +77,7 @@ final class PartitionCreation {
                     topic.name(),
                     Errors.INVALID_REQUEST,
                     "The recovered cluster has not read its newest backup yet. Try again when the topic has leaders.");
-        return switch (place(topic, requested, placement)) {
+        return switch (budget.admit(topic.name(), place(topic, requested, placement))) {
             case Refused(var code, var message) -> new GrownTopic(topic.name(), code, message);
             case Placed(var partitions) -> {
                 int first = topic.partitions().size();

@@ -14,6 +14,9 @@ import io.millrace.metadata.placement.TargetSelection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.protocol.Errors;
 
 /// Gives the partitions of a topic as many replicas as its `replication.factor` was set to, by reassignments.
 ///
@@ -45,6 +48,23 @@ final class ReplicationFactorChange {
         var records = new ArrayList<MetadataRecord>(altered.records());
         records.addAll(started.records());
         return new ControllerResult(List.copyOf(records), altered.response());
+    }
+
+    /// Why the nodes cannot hold the replicas that these settings add to a topic; empty if they can.
+    static Optional<ConfigSchema.ConfigError> admit(
+            ClusterImage image, String name, Map<String, String> settings, HeapBudget budget) {
+        var key = TopicSettings.REPLICATION_FACTOR.name();
+        var factor = settings.get(key);
+        if (factor == null
+                || factor.equals(image.config(ConfigResource.topic(name)).get(key))
+                || Integer.parseInt(factor) <= 0) return Optional.empty();
+        var change = new ReplicationFactorChange(image);
+        var added = new ArrayList<Integer>();
+        for (var state : image.topic(name).orElseThrow().partitions())
+            for (int node : change.replicas(state, Integer.parseInt(factor)))
+                if (!state.replicas().contains(node)) added.add(node);
+        return budget.admit(name, 0, added)
+                .map(reason -> new ConfigSchema.ConfigError(Errors.POLICY_VIOLATION, reason));
     }
 
     /// Not if the topic gets the default, which only adds replicas.

@@ -53,6 +53,7 @@ final class TopicCreation {
     }
 
     private ControllerResult decide(ClusterImage image, CreateTopics command, Predicate<String> isReserved) {
+        var budget = new HeapBudget(image);
         var placement = new ReplicaPlacement(image, command.seed());
         var records = new ArrayList<MetadataRecord>();
         var results = new ArrayList<CreatedTopic>();
@@ -83,7 +84,7 @@ final class TopicCreation {
                 results.add(rejected(name, error.get().code(), error.get().message()));
                 continue;
             }
-            switch (place(requested, command.defaults(), placement)) {
+            switch (budget.admit(name, place(requested, command.defaults(), placement))) {
                 case Refused(var code, var message) -> results.add(rejected(name, code, message));
                 case Placed(var partitions) -> {
                     var settings = configs.toMap(ConfigResource.Kind.TOPIC, requested.configs());

@@ -60,7 +60,7 @@ final class ClusterImageBuilder {
     private final List<Uuid> deletedIds = new ArrayList<>();
     private @Nullable Map<Integer, Node> nodes;
     private final Map<ConfigResource, Map<String, String>> changedConfigs = new LinkedHashMap<>();
-    private PartitionCounts counts;
+    private final PartitionCounts.Builder counts;
     private ClusterProperties properties;
     private AccessControlImage accessControl;
     private @Nullable Map<Uuid, Acl> acls;
@@ -80,7 +80,7 @@ final class ClusterImageBuilder {
     ClusterImageBuilder(ClusterImage before, long index) {
         this.before = before;
         this.index = index;
-        this.counts = before.partitionCounts();
+        this.counts = new PartitionCounts.Builder(before.partitionCounts());
         this.properties = before.properties();
         this.accessControl = before.accessControl();
         this.views = before.topicsImage().views();
@@ -126,13 +126,14 @@ final class ClusterImageBuilder {
                 if (partition != topic.partitions().size())
                     throw new IllegalArgumentException("partition " + partition + " is not the next one");
                 topic.partitions().add(state);
-                counts = counts.plus(state);
+                counts.add(state);
             }
             case PartitionChanged(var id, int partition, var state) -> {
                 var topic = mutableTopic(id);
                 if (partition >= topic.partitions().size())
                     throw new IllegalArgumentException("there is no partition " + partition);
-                counts = counts.minus(topic.partitions().set(partition, state)).plus(state);
+                counts.remove(topic.partitions().set(partition, state));
+                counts.add(state);
             }
             case TopicDeleted(var id) -> deleteTopic(id);
             case TopicTombstone(var id) -> deletedIds.add(id);
@@ -219,7 +220,7 @@ final class ClusterImageBuilder {
     private TopicsImage buildTopics() {
         var topics = changedTopics.isEmpty() && deletedIds.isEmpty()
                 ? before.topicsImage()
-                : before.topicsImage().with(buildChangedTopics(), deletedTopics.values(), deletedIds, counts);
+                : before.topicsImage().with(buildChangedTopics(), deletedTopics.values(), deletedIds, counts.build());
         return views == topics.views() && provenance == topics.provenance() ? topics : topics.with(views, provenance);
     }
 
@@ -271,7 +272,7 @@ final class ClusterImageBuilder {
         var name = changed != null ? changed.name() : existing.orElseThrow().name();
         var partitions =
                 changed != null ? changed.partitions() : existing.orElseThrow().partitions();
-        for (var state : partitions) counts = counts.minus(state);
+        for (var state : partitions) counts.remove(state);
         createdNames.remove(name, id);
         existing.ifPresent(topic -> deletedTopics.put(id, topic));
         deletedIds.add(id);

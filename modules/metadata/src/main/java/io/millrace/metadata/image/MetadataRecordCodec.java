@@ -59,6 +59,9 @@ public final class MetadataRecordCodec {
     /// The version of [NodeRegistered] for a node with only one role.
     private static final int ROLES_VERSION = 3;
 
+    /// The version of [NodeRegistered] with the roles and the size of the heap.
+    private static final int HEAP_VERSION = 4;
+
     private MetadataRecordCodec() {}
 
     /// @throws IllegalArgumentException when a text cannot be written as UTF-8
@@ -103,6 +106,7 @@ public final class MetadataRecordCodec {
         return switch (record) {
             case PartitionCreated created -> version(created.state());
             case PartitionChanged changed -> version(changed.state());
+            case NodeRegistered(var node) when node.heapBytes() > 0 -> HEAP_VERSION;
             case NodeRegistered(var node) when node.roles() != NodeRoles.COMBINED -> ROLES_VERSION;
             default -> version(type);
         };
@@ -141,7 +145,8 @@ public final class MetadataRecordCodec {
             }
             case NodeRegistered(var node) -> {
                 ValueCodecs.write(node, out);
-                if (node.roles() != NodeRoles.COMBINED) ValueCodecs.write(node.roles(), out);
+                if (version(record, 2) >= ROLES_VERSION) ValueCodecs.write(node.roles(), out);
+                if (node.heapBytes() > 0) out.number(node.heapBytes());
                 yield 2;
             }
             case TopicCreated(var topic, var name) -> {
@@ -315,7 +320,7 @@ public final class MetadataRecordCodec {
     /// The newest version that this release reads.
     private static int lastVersion(int type) {
         return switch (type) {
-            case 2 -> ROLES_VERSION;
+            case 2 -> HEAP_VERSION;
             case 4, 5 -> VERIFICATION_VERSION;
             default -> version(type);
         };
@@ -323,7 +328,8 @@ public final class MetadataRecordCodec {
 
     private static Node node(int version, FieldReader in) {
         var node = ValueCodecs.node(in);
-        return version == ROLES_VERSION ? node.withRoles(ValueCodecs.roles(in)) : node;
+        if (version >= ROLES_VERSION) node = node.withRoles(ValueCodecs.roles(in));
+        return version == HEAP_VERSION ? node.withHeap(in.longNumber()) : node;
     }
 
     private static PartitionState state(int version, FieldReader in) {

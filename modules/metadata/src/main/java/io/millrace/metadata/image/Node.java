@@ -14,6 +14,7 @@ import org.apache.kafka.common.Uuid;
 /// @param rack        empty if not set
 /// @param state       whether it is active, resigned or fenced
 /// @param roles       whether it is a broker, a controller, or both
+/// @param heapBytes   the size of its heap; 0 until the node has reported it
 public record Node(
         int id,
         Uuid incarnation,
@@ -21,7 +22,8 @@ public record Node(
         String rack,
         List<Endpoint> endpoints,
         NodeState state,
-        NodeRoles roles) {
+        NodeRoles roles,
+        long heapBytes) {
 
     public Node {
         endpoints = List.copyOf(endpoints);
@@ -29,7 +31,7 @@ public record Node(
 
     /// A node with both roles.
     public Node(int id, Uuid incarnation, Uuid directoryId, String rack, List<Endpoint> endpoints, NodeState state) {
-        this(id, incarnation, directoryId, rack, endpoints, state, NodeRoles.COMBINED);
+        this(id, incarnation, directoryId, rack, endpoints, state, NodeRoles.COMBINED, 0);
     }
 
     /// The broker epoch of this incarnation in Kafka's protocol. Never negative.
@@ -56,10 +58,14 @@ public record Node(
     }
 
     public Node withState(NodeState state) {
-        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles);
+        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes);
     }
 
     public Node withRoles(NodeRoles roles) {
-        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles);
+        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes);
+    }
+
+    public Node withHeap(long heapBytes) {
+        return new Node(id, incarnation, directoryId, rack, endpoints, state, roles, heapBytes);
     }
 }

@@ -1,9 +1,15 @@
 package io.millrace.metadata.image;
 
-/// How many partitions an image has: in all, without a leader, and with a reassignment in progress.
-public record PartitionCounts(int all, int leaderless, int reassigning) {
+import io.millrace.model.InsertionOrdered;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
-    static final PartitionCounts NONE = new PartitionCounts(0, 0, 0);
+/// How many partitions an image has: in all, without a leader, and with a reassignment in progress.
+///
+/// @param replicas how many replicas each node has, including those that are being added or removed
+public record PartitionCounts(int all, int leaderless, int reassigning, Map<Integer, Integer> replicas) {
+
+    static final PartitionCounts NONE = new PartitionCounts(0, 0, 0, Map.of());
 
     private static final int PARTITIONS_PER_INTERVAL = 100_000;
 
@@ -13,18 +19,39 @@ public record PartitionCounts(int all, int leaderless, int reassigning) {
         return Math.max(intervalNs, intervalNs / PARTITIONS_PER_INTERVAL * all);
     }
 
-    PartitionCounts plus(PartitionState state) {
-        return add(state, 1);
-    }
+    /// The counts while records are applied.
+    static final class Builder {
 
-    PartitionCounts minus(PartitionState state) {
-        return add(state, -1);
-    }
+        private int all;
+        private int leaderless;
+        private int reassigning;
+        private final Map<Integer, Integer> replicas;
 
-    private PartitionCounts add(PartitionState state, int count) {
-        return new PartitionCounts(
-                all + count,
-                leaderless + (state.hasLeader() ? 0 : count),
-                reassigning + (state.isReassigning() ? count : 0));
+        Builder(PartitionCounts before) {
+            all = before.all;
+            leaderless = before.leaderless;
+            reassigning = before.reassigning;
+            replicas = new LinkedHashMap<>(before.replicas);
+        }
+
+        void add(PartitionState state) {
+            count(state, 1);
+        }
+
+        void remove(PartitionState state) {
+            count(state, -1);
+        }
+
+        private void count(PartitionState state, int change) {
+            all += change;
+            if (!state.hasLeader()) leaderless += change;
+            if (state.isReassigning()) reassigning += change;
+            for (var node : state.replicas()) replicas.merge(node, change, Integer::sum);
+        }
+
+        PartitionCounts build() {
+            replicas.values().removeIf(count -> count == 0);
+            return new PartitionCounts(all, leaderless, reassigning, InsertionOrdered.copyOf(replicas));
+        }
     }
 }

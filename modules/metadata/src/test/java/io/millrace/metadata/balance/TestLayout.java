@@ -48,8 +48,8 @@ final class TestLayout {
 
     /// The node is down for a moment.
     void addController(int id) {
-        apply(new NodeRegistered(
-                new Node(id, new Uuid(id, 1), new Uuid(id, 2), "", List.of(), NodeState.ACTIVE, NodeRoles.CONTROLLER)));
+        apply(new NodeRegistered(new Node(id, new Uuid(id, 1), new Uuid(id, 2), "", List.of(), NodeState.ACTIVE)
+                .withRoles(NodeRoles.CONTROLLER)));
     }
 
     void fence(int id) {

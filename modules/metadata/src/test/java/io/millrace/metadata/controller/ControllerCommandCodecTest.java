@@ -159,6 +159,7 @@ class ControllerCommandCodecTest {
             new RegisterNode(3, ID, Uuid.ONE_UUID, "a", List.of(new Endpoint("CLUSTER", "::1", 9093, "SSL")), true),
             new RegisterNode(3, ID, Uuid.ONE_UUID, "a", List.of(), false).withPageCacheDefault(true),
             new ActivateNode(3, ID),
+            new NodeCommand.ReportHeap(3, ID, 8L << 30),
             new FenceNode(3, ID, "it was not heard of"),
             new ResignNode(3, ID, true),
             new ResignNode(3, ID, false),

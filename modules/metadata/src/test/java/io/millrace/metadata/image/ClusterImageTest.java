@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
@@ -207,7 +208,13 @@ class ClusterImageTest {
             int reassigning =
                     (int) all.stream().filter(PartitionState::isReassigning).count();
             assertEquals(
-                    new PartitionCounts(all.size(), leaderless, reassigning),
+                    new PartitionCounts(
+                            all.size(),
+                            leaderless,
+                            reassigning,
+                            all.stream()
+                                    .flatMap(state -> state.replicas().stream())
+                                    .collect(Collectors.toMap(node -> node, _ -> 1, Integer::sum))),
                     cluster.image().partitionCounts());
         }
     }

@@ -4,6 +4,7 @@ import io.millrace.metadata.controller.ControllerCommand;
 import io.millrace.metadata.controller.ControllerResponse;
 import io.millrace.metadata.controller.ControllerResponse.IsrAltered;
 import io.millrace.metadata.controller.ControllerResponse.Refused;
+import io.millrace.metadata.controller.NodeCommand;
 import io.millrace.metadata.controller.NodeCommand.FenceNode;
 import io.millrace.metadata.controller.NodeCommand.RegisterNode;
 import io.millrace.metadata.controller.NodeCommand.ResignNode;
@@ -13,9 +14,11 @@ import io.millrace.metadata.controller.ReplicaCommand.ReportReturnedReplicas;
 import io.millrace.metadata.controller.ReplicaCommand.RequestComparison;
 import io.millrace.metadata.controller.ReplicaCommand.ReturnedReplica;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import io.millrace.node.startup.BlockingLoopCall;
 import io.millrace.node.startup.NodeConfig;
@@ -54,6 +57,7 @@ public final class NodeRegistration {
 
     private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Duration HEAP_REPORT_INTERVAL = Duration.ofSeconds(2);
     private static final String WAITING = "waiting for the metadata quorum: a majority of its voters must be running";
     private static final int RETRIES_PER_MESSAGE = 100;
 
@@ -108,10 +112,25 @@ public final class NodeRegistration {
             LOG.info(WAITING);
         }
         quorum.peers().startHeartbeats(node.incarnation(), logDir);
+        loop.execute(registration::reportHeap);
         roles.explainDifference(quorum.image(), node.id()).ifPresent(LOG::warn);
         if (quorum.image().brokers().isEmpty())
             LOG.warn("the cluster has only controllers: clients need a broker; see `millrace cluster invite`");
         return registration;
+    }
+
+    /// Runs on the loop until the metadata has the size of the heap. That may have to wait for the end of an upgrade.
+    private void reportHeap() {
+        var image = quorum.image();
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        if (isReplaced.getAsBoolean()
+                || image.node(nodeId)
+                        .filter(node -> node.heapBytes() == heapBytes)
+                        .isPresent()) return;
+        Promise<?> attempt = image.level().includes(ClusterLevel.LARGE_CLUSTERS)
+                ? quorum.submit(new NodeCommand.ReportHeap(nodeId, incarnation, heapBytes), loop)
+                : Promise.completed(false);
+        attempt.thenAccept(_ -> loop.schedule(HEAP_REPORT_INTERVAL.toNanos(), this::reportHeap));
     }
 
     private boolean mayRegister(ConfiguredRoles roles) {
