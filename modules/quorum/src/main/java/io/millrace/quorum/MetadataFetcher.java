@@ -11,6 +11,10 @@ import io.millrace.rpc.RpcResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -27,6 +31,7 @@ final class MetadataFetcher {
 
     private static final int MAX_WAIT_MS = 2_000;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(MAX_WAIT_MS + 2_000);
+    private static final Duration MAX_RESPONSE_TIMEOUT = Duration.ofSeconds(32);
     private static final long RETRY_DELAY_NS = 50_000_000;
 
     /// After so long without a controller, the voters may have restarted and lost entries ([SkippedTerms]).
@@ -39,6 +44,9 @@ final class MetadataFetcher {
     private final PeerChannels peerChannels;
     private final Consumer<ClusterImage> controllerImageListener;
     private final IntConsumer controllerLostListener;
+
+    /// The doubled timeouts for nodes whose last response came too late: it may have been a very large image.
+    private final Map<Integer, Duration> longerTimeouts = new HashMap<>();
 
     /// Whether the next fetch requests the whole image, because records could not be applied or may not fit.
     private boolean needsFullImage;
@@ -87,11 +95,16 @@ final class MetadataFetcher {
         var request = new QuorumMessages.FetchMetadataRequest(
                         needsFullImage ? QuorumMessages.FetchMetadataRequest.FULL_IMAGE : base.index(), MAX_WAIT_MS)
                 .encode();
+        var timeout = longerTimeouts.getOrDefault(node, RESPONSE_TIMEOUT);
         peerChannels
                 .channelTo(node, PeerChannels.Purpose.METADATA)
-                .send(PeerApi.FETCH_METADATA, request, RESPONSE_TIMEOUT)
+                .send(PeerApi.FETCH_METADATA, request, timeout)
                 .thenAccept(result -> {
                     if (isClosed) return;
+                    if (result instanceof RpcResult.Failed(var why, var _) && why == RpcResult.FailureKind.TIMED_OUT)
+                        longerTimeouts.put(
+                                node, Collections.min(List.of(timeout.multipliedBy(2), MAX_RESPONSE_TIMEOUT)));
+                    else longerTimeouts.remove(node);
                     switch (result) {
                         case RpcResult.Response(var _, var body) ->
                             onResponse(node, base, isChecked, QuorumMessages.FetchMetadataResponse.decode(body));

@@ -23,6 +23,7 @@
 /// - Controller on another node: [ControllerLocator], [ControllerForwarder], [HeartbeatSender], [MetadataFetcher]
 /// - Metadata log: [MetadataLog], [LogEntry], [EntryId], [ImageSnapshot], [MetadataLoader], [MetadataCache],
 ///   [RecentEntries]
+/// - Large clusters: [ImageWorker], [FullImages], [Deflated]
 /// - Voters: [LocalVoter], [VoterRetirement], [VoterStorage], [RaftTransport], [UnusableLogException]
 /// - Network: [QuorumRequestHandler], [QuorumMessages], [PeerChannels], [PeerAddresses], [PeerAddressFile]
 ///

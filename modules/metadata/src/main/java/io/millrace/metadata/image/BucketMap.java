@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -24,7 +25,8 @@ final class BucketMap<K, V> extends AbstractMap<K, V> {
     /// A map has one bucket until it has more entries than this.
     private static final int MAX_UNSPLIT_SIZE = 64;
 
-    private static final int BUCKETS = 256;
+    private static final int BUCKET_BITS = 10;
+    private static final int BUCKETS = 1 << BUCKET_BITS;
 
     private final List<Map<K, V>> buckets;
     private final int size;
@@ -69,7 +71,7 @@ final class BucketMap<K, V> extends AbstractMap<K, V> {
 
     /// Takes the high bits of a product, since the buckets use the low bits of the hash code themselves.
     private int indexOf(Object key) {
-        return ((key.hashCode() * 0x9e3779b9) >>> 24) & (buckets.size() - 1);
+        return ((key.hashCode() * 0x9e3779b9) >>> (Integer.SIZE - BUCKET_BITS)) & (buckets.size() - 1);
     }
 
     /// Visits the entries for which `other` does not have the same object. It may have an equal value.
@@ -85,10 +87,10 @@ final class BucketMap<K, V> extends AbstractMap<K, V> {
 
     /// An equal map that uses the buckets of `other` where it can.
     BucketMap<K, V> sharing(BucketMap<K, V> other) {
-        if (buckets.size() != other.buckets.size()) return this;
+        if (this == other || buckets.size() != other.buckets.size()) return this;
         var shared = new ArrayList<>(buckets);
         for (int i = 0; i < shared.size(); i++)
-            if (shared.get(i).equals(other.buckets.get(i))) shared.set(i, other.buckets.get(i));
+            if (Objects.equals(shared.get(i), other.buckets.get(i))) shared.set(i, other.buckets.get(i));
         return new BucketMap<>(shared, size);
     }
 

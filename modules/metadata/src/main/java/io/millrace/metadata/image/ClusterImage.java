@@ -77,7 +77,7 @@ public final class ClusterImage {
         return ImageRecords.of(this);
     }
 
-    /// A hash of the contents, without the index. The first call is expensive, because it reads the whole image.
+    /// A hash of the contents, without the index. The first call is expensive, see [ImageHash].
     public long hash() {
         var known = hash;
         if (known == null) hash = known = ImageHash.of(this);
@@ -100,7 +100,7 @@ public final class ClusterImage {
 
     /// Takes no time.
     public PartitionCounts partitionCounts() {
-        return topics.counts();
+        return topics.totals().counts();
     }
 
     /// The difference to an earlier image of the same cluster.

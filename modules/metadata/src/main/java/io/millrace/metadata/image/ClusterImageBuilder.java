@@ -61,6 +61,7 @@ final class ClusterImageBuilder {
     private @Nullable Map<Integer, Node> nodes;
     private final Map<ConfigResource, Map<String, String>> changedConfigs = new LinkedHashMap<>();
     private final PartitionCounts.Builder counts;
+    private long hashSum;
     private ClusterProperties properties;
     private AccessControlImage accessControl;
     private @Nullable Map<Uuid, Acl> acls;
@@ -81,6 +82,7 @@ final class ClusterImageBuilder {
         this.before = before;
         this.index = index;
         this.counts = new PartitionCounts.Builder(before.partitionCounts());
+        this.hashSum = before.topicsImage().totals().hashSum();
         this.properties = before.properties();
         this.accessControl = before.accessControl();
         this.views = before.topicsImage().views();
@@ -126,14 +128,14 @@ final class ClusterImageBuilder {
                 if (partition != topic.partitions().size())
                     throw new IllegalArgumentException("partition " + partition + " is not the next one");
                 topic.partitions().add(state);
-                counts.add(state);
+                addToTotals(id, partition, state);
             }
             case PartitionChanged(var id, int partition, var state) -> {
                 var topic = mutableTopic(id);
                 if (partition >= topic.partitions().size())
                     throw new IllegalArgumentException("there is no partition " + partition);
-                counts.remove(topic.partitions().set(partition, state));
-                counts.add(state);
+                removeFromTotals(id, partition, topic.partitions().set(partition, state));
+                addToTotals(id, partition, state);
             }
             case TopicDeleted(var id) -> deleteTopic(id);
             case TopicTombstone(var id) -> deletedIds.add(id);
@@ -195,6 +197,16 @@ final class ClusterImageBuilder {
         }
     }
 
+    private void addToTotals(Uuid topic, int partition, PartitionState state) {
+        counts.add(state);
+        hashSum += ImageHash.ofPartition(topic, partition, state);
+    }
+
+    private void removeFromTotals(Uuid topic, int partition, PartitionState state) {
+        counts.remove(state);
+        hashSum -= ImageHash.ofPartition(topic, partition, state);
+    }
+
     private void verifyHash(long expected) {
         if (expected == ImageHashed.UNKNOWN_HASH) return;
         // the controller has just computed the hash of the image before
@@ -220,7 +232,12 @@ final class ClusterImageBuilder {
     private TopicsImage buildTopics() {
         var topics = changedTopics.isEmpty() && deletedIds.isEmpty()
                 ? before.topicsImage()
-                : before.topicsImage().with(buildChangedTopics(), deletedTopics.values(), deletedIds, counts.build());
+                : before.topicsImage()
+                        .with(
+                                buildChangedTopics(),
+                                deletedTopics.values(),
+                                deletedIds,
+                                new TopicsImage.Totals(counts.build(), hashSum));
         return views == topics.views() && provenance == topics.provenance() ? topics : topics.with(views, provenance);
     }
 
@@ -243,6 +260,7 @@ final class ClusterImageBuilder {
                 "topic id " + id + " is already in use");
         checkNewName(name);
         createdNames.put(name, id);
+        hashSum += ImageHash.ofTopic(id, name);
         changedTopics.put(id, new MutableTopic(id, name, new ArrayList<>()));
     }
 
@@ -272,7 +290,8 @@ final class ClusterImageBuilder {
         var name = changed != null ? changed.name() : existing.orElseThrow().name();
         var partitions =
                 changed != null ? changed.partitions() : existing.orElseThrow().partitions();
-        for (var state : partitions) counts.remove(state);
+        for (int i = 0; i < partitions.size(); i++) removeFromTotals(id, i, partitions.get(i));
+        hashSum -= ImageHash.ofTopic(id, name);
         createdNames.remove(name, id);
         existing.ifPresent(topic -> deletedTopics.put(id, topic));
         deletedIds.add(id);

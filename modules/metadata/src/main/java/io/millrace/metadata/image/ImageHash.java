@@ -2,11 +2,12 @@ package io.millrace.metadata.image;
 
 import io.millrace.metadata.image.MetadataRecord.TopicCreated;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 
 /// Computes the hash of an image (FNV-1a), which nodes compare. What a feature level hashes never changes.
 ///
-/// Below [ClusterLevel#LARGE_CLUSTERS] that is the encoded snapshot. From then on, the fields of partitions are hashed
-/// in place, without records or bytes.
+/// Below [ClusterLevel#LARGE_CLUSTERS] that is the encoded snapshot. From then on, topics and partitions
+/// count with the sum of their own hashes, which [ClusterImageBuilder] updates with every change.
 final class ImageHash {
 
     private static final long SEED = 0xcbf29ce484222325L;
@@ -16,14 +17,19 @@ final class ImageHash {
 
     static long of(ClusterImage image) {
         if (!image.level().includes(ClusterLevel.LARGE_CLUSTERS)) return of(image.records());
-        long sum = of(ImageRecords.withoutTopics(image));
-        // a sum does not depend on the order of the topics
-        for (var topic : image.topics()) {
-            long hash = of(List.of(new TopicCreated(topic.id(), topic.name())));
-            for (var state : topic.partitions()) hash = add(hash, state);
-            sum += hash ^ (hash >>> 32);
-        }
-        return sum;
+        return of(ImageRecords.withoutTopics(image))
+                + image.topicsImage().totals().hashSum();
+    }
+
+    static long ofTopic(Uuid id, String name) {
+        return of(List.of(new TopicCreated(id, name)));
+    }
+
+    static long ofPartition(Uuid topic, int index, PartitionState state) {
+        long hash =
+                add(add(add(add(SEED, topic.getMostSignificantBits()), topic.getLeastSignificantBits()), index), state);
+        // without this step, opposite changes of two partitions would often cancel each other out in the sum
+        return add(hash, hash >>> Integer.SIZE);
     }
 
     private static long of(List<MetadataRecord> records) {
@@ -47,7 +53,7 @@ final class ImageHash {
         return hash;
     }
 
-    private static long add(long hash, int value) {
+    private static long add(long hash, long value) {
         return (hash ^ value) * FACTOR;
     }
 }

@@ -18,11 +18,21 @@ final class TopicsImage {
     static final int MAX_DELETED_IDS = 10_000;
 
     static final TopicsImage NONE = new TopicsImage(
-            BucketMap.empty(), BucketMap.empty(), PartitionCounts.NONE, List.of(), ViewsImage.NONE, Provenance.NONE);
+            BucketMap.empty(),
+            BucketMap.empty(),
+            new Totals(PartitionCounts.NONE, 0),
+            List.of(),
+            ViewsImage.NONE,
+            Provenance.NONE);
+
+    /// What would otherwise take a look at every partition.
+    ///
+    /// @param hashSum see [ImageHash]
+    record Totals(PartitionCounts counts, long hashSum) {}
 
     private final BucketMap<Uuid, Topic> byId;
     private final BucketMap<String, Topic> byName;
-    private final PartitionCounts counts;
+    private final Totals totals;
 
     private final List<Uuid> deletedIds;
     private final ViewsImage views;
@@ -31,13 +41,13 @@ final class TopicsImage {
     private TopicsImage(
             BucketMap<Uuid, Topic> byId,
             BucketMap<String, Topic> byName,
-            PartitionCounts counts,
+            Totals totals,
             List<Uuid> deletedIds,
             ViewsImage views,
             Provenance provenance) {
         this.byId = byId;
         this.byName = byName;
-        this.counts = counts;
+        this.totals = totals;
         this.deletedIds = deletedIds;
         this.views = views;
         this.provenance = provenance;
@@ -47,8 +57,7 @@ final class TopicsImage {
     ///
     /// @param newDeletedIds the ids to add to [#deletedIds], oldest first; may include topics that this image does
     ///                      not contain
-    TopicsImage with(
-            Collection<Topic> changed, Collection<Topic> deleted, List<Uuid> newDeletedIds, PartitionCounts newCounts) {
+    TopicsImage with(Collection<Topic> changed, Collection<Topic> deleted, List<Uuid> newDeletedIds, Totals newTotals) {
         var ids = new LinkedHashMap<Uuid, Topic>();
         var names = new LinkedHashMap<String, Topic>();
         for (var topic : changed) {
@@ -58,7 +67,7 @@ final class TopicsImage {
         return new TopicsImage(
                 byId.with(deleted.stream().map(Topic::id).toList(), ids),
                 byName.with(deleted.stream().map(Topic::name).toList(), names),
-                newCounts,
+                newTotals,
                 withDeletedIds(newDeletedIds),
                 views,
                 provenance);
@@ -66,21 +75,21 @@ final class TopicsImage {
 
     /// A copy with other views and another provenance.
     TopicsImage with(ViewsImage newViews, Provenance newProvenance) {
-        return new TopicsImage(byId, byName, counts, deletedIds, newViews, newProvenance);
+        return new TopicsImage(byId, byName, totals, deletedIds, newViews, newProvenance);
     }
 
     /// See [ClusterImage#sharing].
     TopicsImage sharing(TopicsImage other) {
         return new TopicsImage(
-                byId.sharing(other.byId), byName.sharing(other.byName), counts, deletedIds, views, provenance);
+                byId.sharing(other.byId), byName.sharing(other.byName), totals, deletedIds, views, provenance);
     }
 
     BucketMap<Uuid, Topic> byId() {
         return byId;
     }
 
-    PartitionCounts counts() {
-        return counts;
+    Totals totals() {
+        return totals;
     }
 
     Provenance provenance() {

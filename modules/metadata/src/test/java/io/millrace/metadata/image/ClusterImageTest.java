@@ -196,7 +196,7 @@ class ClusterImageTest {
     }
 
     @Test
-    void theCountsOfPartitionsFollowEveryChange() {
+    void theCountsAndTheHashOfPartitionsFollowEveryChange() {
         var cluster = new RandomCluster(1);
         for (int i = 0; i < 500; i++) {
             cluster.step();
@@ -216,6 +216,10 @@ class ClusterImageTest {
                                     .flatMap(state -> state.replicas().stream())
                                     .collect(Collectors.toMap(node -> node, _ -> 1, Integer::sum))),
                     cluster.image().partitionCounts());
+            var restored = ClusterImage.EMPTY.after(cluster.image().records(), 1);
+            assertEquals(
+                    restored.topicsImage().totals(),
+                    cluster.image().topicsImage().totals());
         }
     }
 
@@ -255,6 +259,6 @@ class ClusterImageTest {
                 .toList();
 
         assertEquals(states.size(), Set.copyOf(hashes).size());
-        assertEquals(2720362886520974916L, hashes.getLast(), "nodes of different releases compare this hash");
+        assertEquals(858037515502081485L, hashes.getLast(), "nodes of different releases compare this hash");
     }
 }
