@@ -2,7 +2,7 @@
 
 import {h, every, replace} from './dom.js';
 import {get, send} from './api.js';
-import {Table} from './table.js';
+import {PAGE_ROWS, Table} from './table.js';
 import {count, duration} from './format.js';
 import {openDialog, field} from './dialog.js';
 import {note} from './note.js';
@@ -32,12 +32,15 @@ export async function show(container, {signal, fail}) {
   container.append(
     h('div', {class: 'title'}, h('h1', null, 'Queues'), h('button', {type: 'button', class: 'primary', click: createQueue}, 'Create a queue')),
     missing, h('div', {class: 'filters'}, search), table.element);
-  await every(5, signal, async () => {
-    const listing = await get('queues', {}, signal);
+  const load = async selection => {
+    const listing = await get('queues', selection, signal);
     queues = listing.queues;
     replace(missing, listing.silent_nodes.map(node => h('p', null, `Node ${node} does not list its groups, so queues may be missing.`)));
     update();
-  }, fail);
+    if (listing.more) await load({});
+  };
+  // counting takes time for each queue, so an empty table gets one page first
+  await every(5, signal, () => load(queues.length ? {} : {max: PAGE_ROWS}), fail);
 }
 
 export function queueLink(queue, page = '') {

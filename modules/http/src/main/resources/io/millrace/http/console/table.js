@@ -4,7 +4,7 @@ import {h} from './dom.js';
 import {count} from './format.js';
 
 /// A browser takes seconds to lay out thousands of rows.
-const PAGE_ROWS = 100;
+export const PAGE_ROWS = 100;
 
 /// @param columns [{name, cell: row => text or element, sort: row => number or text, number: true, wide: true}];
 ///                `wide` ones are left out on a phone. There, the first column has a line of its own, unless it is a number
