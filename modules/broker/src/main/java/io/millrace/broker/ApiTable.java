@@ -86,6 +86,7 @@ import io.millrace.queue.retention.OtherReadersHandler;
 import io.millrace.queue.retention.TopicUseHandler;
 import io.millrace.queue.sharestate.DeadLetterTopicHandler;
 import io.millrace.queue.sharestate.ShareStateHandlers;
+import io.millrace.replica.NoticeHandler;
 import io.millrace.request.AccessDecisions;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.FileTaskRunner;
@@ -144,6 +145,7 @@ public final class ApiTable {
 
     private final FetchHandler fetchHandler;
     private final PushHandler pushHandler;
+    private final NoticeHandler noticeHandler;
     private final ClientRecorder clients;
 
     public ApiTable(BrokerContext context) {
@@ -160,6 +162,7 @@ public final class ApiTable {
                 context.shardContext().clock(),
                 context.shardContext().metrics(),
                 context.newIds());
+        noticeHandler = new NoticeHandler(context.shards(), context.shardContext());
         pushHandler = new PushHandler(context.shards(), context.shardContext().metrics());
         var keyOrder = context.shares().keyOrderCheck(context.delayedQueries());
         var alterConfigsHandlers = new AlterConfigsHandlers(
@@ -416,7 +419,9 @@ public final class ApiTable {
                 PeerApi.STREAM_HEARTBEAT,
                 pushHandler::onHeartbeat,
                 PeerApi.STREAM_REPORT,
-                pushHandler::onReport);
+                pushHandler::onReport,
+                PeerApi.LEADER_NOTICES,
+                noticeHandler);
     }
 
     /// What the clients of this event loop may do; null if there is no access control.

@@ -321,6 +321,13 @@ public final class ServerSettings {
                     + " whether a disk has returned in an earlier state.");
 
     /// Not a Kafka setting.
+    public static final ConfigKey<Duration> PARTITION_IDLE = ConfigKey.ofMillis(
+                    "partition.idle.ms", Duration.ofSeconds(10))
+            .allow(v -> v.toMillis() >= -1, "0 or more milliseconds, or -1")
+            .doc("A partition without traffic for this long goes dormant: its log is closed until it is needed."
+                    + " With -1, the node keeps all its logs open.");
+
+    /// Not a Kafka setting.
     public static final ConfigKey<Long> LAG_BYTES = ConfigKey.ofBytes("replica.lag.max.bytes", 256 * MIB)
             .allow(v -> v >= 1, "1 or more bytes")
             .doc("A replica that lags behind its leader by more than this many bytes is removed from the ISR, even"
@@ -400,6 +407,7 @@ public final class ServerSettings {
                             SCRUB_INTERVAL,
                             LAG_TIME,
                             LAG_BYTES,
+                            PARTITION_IDLE,
                             RESTART_WAIT,
                             CATCH_UP_RATE,
                             FOLLOWER_THROTTLED_RATE,

@@ -165,6 +165,7 @@ class KafkaDefinitionsTest {
                         "share.retry.backoff.ms",
                         "replica.catchup.bytes.per.second",
                         "replica.lag.max.bytes",
+                        "partition.idle.ms",
                         "election.restart.wait.ms",
                         "replicas.move.to",
                         "replication.factor",

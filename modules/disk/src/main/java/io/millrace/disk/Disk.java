@@ -69,6 +69,17 @@ public interface Disk {
     /// Syncs the directory, so that files created, renamed or deleted in it stay so after a power failure.
     void syncDirectory(Path directory) throws IOException;
 
+    /// Syncs directories, several at the same time if the system can do that. Skips directories that do not exist.
+    default void syncDirectories(List<Path> directories) throws IOException {
+        for (var directory : directories) {
+            try {
+                syncDirectory(directory);
+            } catch (NoSuchFileException e) {
+                // it was deleted, so its entries are not needed
+            }
+        }
+    }
+
     /// The time of the last modification, in milliseconds of the wall clock at that time.
     long modifiedMs(Path file) throws IOException;
 

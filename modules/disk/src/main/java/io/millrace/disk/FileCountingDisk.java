@@ -40,6 +40,11 @@ public final class FileCountingDisk extends ForwardingDisk {
         delegate().syncFiles(files);
     }
 
+    @Override
+    public void syncDirectories(List<Path> directories) throws IOException {
+        delegate().syncDirectories(directories);
+    }
+
     /// Counted from its creation until it is first closed.
     private static final class CountedFile extends ForwardingFile {
 

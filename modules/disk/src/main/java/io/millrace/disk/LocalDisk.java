@@ -150,6 +150,11 @@ public final class LocalDisk implements Disk {
     }
 
     @Override
+    public void syncDirectories(List<Path> directories) throws IOException {
+        Disk.super.syncDirectories(directories.size() < 2 ? directories : ParallelSync.sync(directories));
+    }
+
+    @Override
     public void syncDirectory(Path directory) throws IOException {
         try (var channel = open(directory, StandardOpenOption.READ)) {
             channel.force(true);

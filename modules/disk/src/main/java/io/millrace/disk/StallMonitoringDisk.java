@@ -37,6 +37,12 @@ public final class StallMonitoringDisk extends ForwardingDisk {
     }
 
     @Override
+    public void syncDirectories(List<Path> directories) throws IOException {
+        delegate().syncDirectories(directories);
+        stallDetector.onSynced();
+    }
+
+    @Override
     public void syncDirectory(Path directory) throws IOException {
         super.syncDirectory(directory);
         stallDetector.onSynced();

@@ -34,6 +34,11 @@ public final class SyncMonitoringDisk extends ForwardingDisk {
     }
 
     @Override
+    public void syncDirectories(List<Path> directories) throws IOException {
+        monitored(() -> delegate().syncDirectories(directories));
+    }
+
+    @Override
     public void syncDirectory(Path directory) throws IOException {
         monitored(() -> super.syncDirectory(directory));
     }

@@ -4,6 +4,7 @@ import io.millrace.disk.CheckpointFile;
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.index.DerivedState;
 import io.millrace.log.producer.ProducerSnapshots;
+import io.millrace.logdir.BatchedSyncs;
 import io.millrace.logdir.BrokenInvariantException;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
@@ -62,9 +63,11 @@ final class BackgroundSync {
     private final Object requestLock = new Object();
     private final AtomicReference<@Nullable List<String>> unwrittenEpochs = new AtomicReference<>();
     private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
+    private final AtomicBoolean isBatched = new AtomicBoolean();
     private volatile @Nullable IOException failure;
     private volatile boolean hasNeverFailed = true;
     private volatile int cancellations;
+    private volatile boolean isSyncing;
 
     // guarded by `requestLock`
     private @Nullable Request pending;
@@ -126,7 +129,7 @@ final class BackgroundSync {
     /// Whether no sync is requested. Waits for the sync in progress.
     synchronized boolean isIdle() {
         synchronized (requestLock) {
-            return pending == null && !isFlushScheduled.get();
+            return pending == null && !isFlushScheduled.get() && !isBatched.get();
         }
     }
 
@@ -164,6 +167,29 @@ final class BackgroundSync {
             rolls++;
             if (ProducerSnapshots.file(partitionDir, activeBaseOffset).equals(flushedSnapshot)) flushedSnapshot = null;
             enqueue(new Request(activeBaseOffset, null, rolls, new LinkedHashSet<>(files), activeBaseOffset));
+        }
+    }
+
+    /// Requests a sync of the only segment, without derived state, together with the segments of other logs.
+    void requestBatchedSync(BatchedSyncs syncs, long end, Path segment) {
+        if (!isBatched.compareAndSet(false, true)) return;
+        int cancellationsAtRequest = cancellations;
+        syncs.add(partitionDir.path(), segment, failed -> onBatchSynced(end, cancellationsAtRequest, failed));
+    }
+
+    /// After a failure that passes, the log is still idle and unflushed, so it repeats its request.
+    private synchronized void onBatchSynced(long end, int cancellationsAtRequest, @Nullable IOException failed) {
+        if (failed instanceof TransientDiskException passing)
+            partitionDir.diskSpace().onTransientFailure(passing);
+        else if (failed != null) fail(failed);
+        else if (cancellationsAtRequest == cancellations) advanceRecoveryPoint(end);
+        isBatched.set(false);
+    }
+
+    /// Whether a sync is requested or in progress. Does not wait.
+    boolean isBusy() {
+        synchronized (requestLock) {
+            return pending != null || isSyncing || isBatched.get();
         }
     }
 
@@ -207,8 +233,10 @@ final class BackgroundSync {
         synchronized (requestLock) {
             request = pending;
             pending = null;
+            isSyncing = true;
         }
         if (request != null) process(request);
+        isSyncing = false;
     }
 
     private synchronized void process(Request request) {
@@ -274,7 +302,7 @@ final class BackgroundSync {
 
     /// Waits for the sync in progress and voids all other requests.
     @SuppressWarnings("NonAtomicOperationOnVolatileField") // only written with the lock held
-    private synchronized void cancelRequests() {
+    synchronized void cancelRequests() {
         cancellations++;
         unwrittenEpochs.set(null);
         synchronized (requestLock) {

@@ -28,7 +28,12 @@ final class CleanableLog {
 
     /// How much of the log is not compacted yet, counting only what lies before `stableOffset`.
     CompactionBacklog backlog(long stableOffset) {
-        var backlog = segmentReplacement.backlog(log.config(), log.startOffset(), cleanableEnd(stableOffset));
+        return backlogBefore(cleanableEnd(stableOffset));
+    }
+
+    /// The same once the recovery point has reached `end`.
+    CompactionBacklog backlogBefore(long end) {
+        var backlog = segmentReplacement.backlog(log.config(), log.startOffset(), end);
         boolean hasLastRecords = isIdle()
                 && backlog.ratio() > log.config().compaction().whenIdle().minDirtyRatio();
         boolean hasExpired = backlog.cleanBytes() > 0 && horizons.isPurgeDue();

@@ -52,6 +52,7 @@ public final class Log {
     private final LogTruncation truncation;
     private final LogRetention retention;
     private final LogRoller roller;
+    private final IdleLog idle;
     private final LogReader reader;
     private final LogLifecycle lifecycle;
     private LogConfig config;
@@ -87,6 +88,7 @@ public final class Log {
         this.truncation = new LogTruncation(this, components, logStart, tail, flushScheduler, segmentReplacement);
         this.retention = new LogRetention(this, components, logStart, tail, flushScheduler, segmentReplacement);
         this.roller = new LogRoller(this, components, tail, flushScheduler);
+        this.idle = new IdleLog(this, components, tail, flushScheduler, backgroundSync, commits.batchedSyncs());
         this.reader = new LogReader(this, components, tail);
         // recovery may have left files open that the open-file limit does not know of
         segments.closeFiles();
@@ -428,17 +430,9 @@ public final class Log {
         roller.roll();
     }
 
-    /// One step for a log that is idle: requests a flush of what the next start would otherwise have to recover,
-    /// and closes files. Any log forgets its inactive producers.
-    ///
-    /// @return whether there was something to do
-    public boolean flushIfIdle() {
-        reader.releaseUncached();
-        if (!isUsable() || tail.unwrittenBytes() > 0) return false;
-        producers.evict(config.producerExpiryMs());
-        if (!flushScheduler.isIdle(config)) return false;
-        tail.closeActiveFile();
-        return flushScheduler.flushIdleLog(tail.writtenEnd());
+    /// What the log does while nothing is appended.
+    public IdleLog idle() {
+        return idle;
     }
 
     /// Whether the disk takes records of producers: it has space, and responds.

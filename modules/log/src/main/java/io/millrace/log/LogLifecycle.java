@@ -2,6 +2,7 @@ package io.millrace.log;
 
 import io.millrace.disk.DiskFullException;
 import io.millrace.disk.TransientDiskException;
+import io.millrace.logdir.LogSummary;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -95,9 +96,9 @@ public final class LogLifecycle {
         return backgroundSync.hasNeverFailed();
     }
 
-    /// Called when this log failed earlier in this process and was opened again: the write-ahead log may still
-    /// hold frames of it.
-    public void onReopenedAfterFailure() {
+    /// Called when this log failed or went dormant earlier in this process, and was opened again: the write-ahead
+    /// log may still hold frames of it.
+    public void onReopened() {
         tail.assumeInWal();
     }
 
@@ -127,6 +128,18 @@ public final class LogLifecycle {
         } finally {
             finishClosing();
         }
+    }
+
+    /// Closes a log that [is flushed][IdleLog#isFlushed], without a sync. On a file thread.
+    ///
+    /// @param fingerprint see [io.millrace.logdir.DormantEntry#fingerprint]
+    public void closeAsDormant(LogSummary summary, long fingerprint) throws IOException {
+        ensureUsable();
+        backgroundSync.cancelRequests();
+        components.appendTimes().writeNow(components.segments().all());
+        tail.onDormant();
+        components.partitionDir().checkpoints().onDormant(log.name(), fingerprint, summary);
+        finishClosing();
     }
 
     /// Closes the log together with its log directory and the write-ahead log. The log's loop has ended, so

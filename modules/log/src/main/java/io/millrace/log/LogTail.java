@@ -208,6 +208,11 @@ final class LogTail {
         groupCommit.onClosed(commitState);
     }
 
+    /// See [GroupCommit#onDormant].
+    void onDormant() {
+        groupCommit.onDormant(commitState);
+    }
+
     /// Withdraws what waits to be committed, because the log is closed. Waits for the commit in progress.
     void stopCommitting() {
         groupCommit.dropPending(commitState);

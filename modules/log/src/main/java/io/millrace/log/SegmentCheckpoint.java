@@ -26,6 +26,10 @@ import org.slf4j.LoggerFactory;
 public final class SegmentCheckpoint {
 
     private static final int FIELDS = 7;
+
+    /// Reading the batch headers of a log up to this size costs less than writing and syncing its derived files.
+    private static final int MAX_SMALL_BYTES = 32 << 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(SegmentCheckpoint.class);
 
     /// One segment, up to `endOffset`.
@@ -90,6 +94,16 @@ public final class SegmentCheckpoint {
     /// The entries in the file, in the order of their offsets.
     public List<Entry> entries() {
         return written;
+    }
+
+    /// Whether a log is so small that it does without this file, and without the derived files that it describes.
+    /// Once the file exists it has to be kept up to date: after a truncation it could describe other records.
+    public boolean isUnneeded(List<Segment> segments) {
+        var last = segments.getLast();
+        return written.isEmpty()
+                && last.baseOffset() == 0
+                && last.sizeBytes() <= MAX_SMALL_BYTES
+                && last.transactionIndex().isEmpty();
     }
 
     /// Takes the entries for the next [#write] from memory.

@@ -449,7 +449,7 @@ class ColdReadTest {
     @Test
     void filesAreClosedWhenReadingStops() throws IOException {
         var log = filled();
-        log.flushIfIdle();
+        log.idle().flushIfIdle(false);
         int open = rig.disk.openFiles();
         for (long offset = 0; offset < BATCHES / 2; offset += 40) lookUp(log, offset);
         assertTrue(rig.disk.openFiles() > open);
@@ -457,7 +457,7 @@ class ColdReadTest {
         log.append(LogFixture.batch(1, 100, 5), 1);
         log.write();
         rig.work.runCommitsAndSyncs();
-        log.flushIfIdle();
+        log.idle().flushIfIdle(false);
         assertEquals(open, rig.disk.openFiles(), "also while others append");
     }
 

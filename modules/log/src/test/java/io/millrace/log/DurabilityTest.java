@@ -115,11 +115,11 @@ class DurabilityTest {
         for (int i = 0; i < 500; i++) log.append(LogFixture.batch(1, 2_000, i, 7, 0, i), 1);
         log.write();
         rig.work.runCommits();
-        assertFalse(log.flushIfIdle(), "it was just written to");
+        assertFalse(log.idle().flushIfIdle(false), "it was just written to");
         rig.clock.advance(6_000);
         int open = rig.disk.openFiles();
-        assertTrue(log.flushIfIdle());
-        assertFalse(log.flushIfIdle());
+        assertTrue(log.idle().flushIfIdle(false));
+        assertFalse(log.idle().flushIfIdle(false));
         assertEquals(open - 1, rig.disk.openFiles());
         rig.work.runEverything();
         assertEquals(500, log.recoveryPoint());

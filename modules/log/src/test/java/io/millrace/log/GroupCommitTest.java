@@ -490,7 +490,7 @@ class GroupCommitTest {
         rig.open();
         assertTrue(rewrites.get() > 0);
         rig.clock.advance(100_000);
-        assertTrue(rig.log().flushIfIdle());
+        assertTrue(rig.log().idle().flushIfIdle(false));
         rig.work.runEverything();
         assertEquals(6, rig.log().recoveryPoint());
         assertEquals(6, afterPowerCut(rig).endOffset());

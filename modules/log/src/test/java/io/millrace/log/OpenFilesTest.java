@@ -114,7 +114,7 @@ class OpenFilesTest {
         appendToAll(logs, 20);
         rig.work.runEverything();
         rig.clock.advance(5_000);
-        for (var log : logs) log.flushIfIdle();
+        for (var log : logs) log.idle().flushIfIdle(false);
         rig.work.runEverything();
         var used = logs.subList(0, 4);
         appendToAll(used, 1);

@@ -131,7 +131,7 @@ class SegmentReadTest {
         slices.forEach(FileSlice::release);
         assertEquals(others + 9, rig.disk.openFiles(), "the active one, and eight that were looked up");
         rig.clock.advance(5_000);
-        log.flushIfIdle();
+        log.idle().flushIfIdle(false);
         assertEquals(others, rig.disk.openFiles());
         rig.close();
         assertEquals(0, rig.disk.openFiles());

@@ -2,6 +2,7 @@ package io.millrace.logdir;
 
 import io.millrace.disk.PinnedFile;
 import io.millrace.disk.TransientDiskException;
+import io.millrace.model.InsertionOrdered;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -37,6 +38,7 @@ public final class GroupCommit {
     private final WalLock lock = new WalLock();
     private final CommitScheduler scheduler;
     private final WalReclaimer reclaimer;
+    private final BatchedSyncs batchedSyncs;
 
     /// Partitions whose last truncation is not yet recorded as completed in the write-ahead log.
     private final Set<WalPartition> incompleteTruncations = new HashSet<>();
@@ -48,6 +50,7 @@ public final class GroupCommit {
     public GroupCommit(LogDirContext logDir, WriteAheadLog wal, GroupCommitConfig config) {
         this.logDir = logDir;
         this.wal = wal;
+        this.batchedSyncs = new BatchedSyncs(logDir);
         this.reclaimer = new WalReclaimer(logDir, wal, lock, config);
         this.scheduler = new CommitWriter(logDir, wal, lock, config, reclaimer, incompleteDeletions).scheduler();
     }
@@ -109,8 +112,9 @@ public final class GroupCommit {
     ///
     /// @param end up to where the log is on the disk
     public void completeEarlierTruncation(PartitionDir partitionDir, long end) throws IOException {
+        var partition = new WalPartition(partitionDir.topicId(), partitionDir.name());
+        if (!hasEntriesOf(partition)) return;
         try (WalLock.Held _ = lock.acquire()) {
-            var partition = new WalPartition(partitionDir.topicId(), partitionDir.name());
             if (!incompleteTruncations.contains(partition)) return;
             wal.addSynced(partition.encode(), end);
             wal.sync();
@@ -132,15 +136,17 @@ public final class GroupCommit {
         }
     }
 
-    /// The same for a partition whose log is not open. It may have failed while its last records were only in the
-    /// write-ahead log.
-    public void onUnopenedDeleted(WalPartition partition) throws IOException {
+    /// The same for partitions whose logs are not open: they are dormant, or have failed.
+    public void onUnopenedDeleted(List<WalPartition> partitions) throws IOException {
+        var inWal = InsertionOrdered.copyOf(
+                partitions.stream().filter(this::hasEntriesOf).toList());
+        if (inWal.isEmpty()) return;
         try (WalLock.Held _ = lock.acquire()) {
             if (logDir.health().failure() != null) return;
             try {
-                completeEarlierDeletion(partition);
+                writeDeletions(inWal);
             } catch (TransientDiskException e) {
-                onDeletionIncomplete(partition, e);
+                inWal.forEach(partition -> onDeletionIncomplete(partition, e));
             }
         }
     }
@@ -159,14 +165,37 @@ public final class GroupCommit {
     ///
     /// @throws TransientDiskException when that could not be recorded: the log must not be opened yet
     public void completeEarlierDeletion(WalPartition partition) throws IOException {
+        if (!hasEntriesOf(partition)) return;
         try (WalLock.Held _ = lock.acquire()) {
-            if (!incompleteDeletions.contains(partition) && !reclaimer.hasLogOf(partition)) return;
-            wal.addDeleted(partition.encode());
-            wal.sync();
-            incompleteDeletions.remove(partition);
-            incompleteTruncations.remove(partition);
-            reclaimer.removeLogsOf(partition);
+            writeDeletions(Set.of(partition));
         }
+    }
+
+    private void writeDeletions(Set<WalPartition> partitions) throws IOException {
+        for (var partition : partitions) wal.addDeleted(partition.encode());
+        wal.sync();
+        incompleteDeletions.removeAll(partitions);
+        incompleteTruncations.removeAll(partitions);
+        reclaimer.onDeleted(partitions);
+    }
+
+    /// Whether the write-ahead log may have entries of a partition. Does not block.
+    public boolean hasEntriesOf(WalPartition partition) {
+        return reclaimer.hasEntriesOf(partition);
+    }
+
+    /// Call this when a flushed log goes dormant. Its entries stay in the write-ahead log, but need no further sync:
+    /// the checkpoints with its recovery point are written before they are released.
+    public void onDormant(LogCommitState log) {
+        try (WalLock.Held _ = lock.acquire()) {
+            scheduler.releasePending(log);
+            reclaimer.remove(log);
+        }
+    }
+
+    /// For the flushes of small logs.
+    public BatchedSyncs batchedSyncs() {
+        return batchedSyncs;
     }
 
     /// Call this when `log` is closed and synced while the log directory stays open. When this method returns,
@@ -186,6 +215,7 @@ public final class GroupCommit {
         if (!log.hasWalEntries() || logDir.health().failure() != null) return;
         wal.addDeleted(log.walKey());
         wal.sync();
+        reclaimer.forget(log.partition());
     }
 
     /// Like [#dropPending], but does not block: for event loops, which must not wait for the commit in progress.

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
 /// One offset for each partition, stored in a checkpoint file in Kafka's format: a topic, a partition and an
 /// offset in each line. Guarded by the lock of [OffsetCheckpoints], except [#write].
 ///
+/// A partition without a line has the offset that the [DormantCheckpoint] has for it.
+///
 /// Event loops wait for that lock, so nothing that holds it visits all partitions.
 final class OffsetCheckpointFile {
 
@@ -26,6 +28,8 @@ final class OffsetCheckpointFile {
 
     private final Disk disk;
     private final Path file;
+    private final DormantCheckpoint dormant;
+    private final int column;
     private final Map<PartitionName, Long> offsets = new HashMap<>();
 
     /// The new offsets since the last [#takeChanges]; empty for removed ones.
@@ -48,7 +52,11 @@ final class OffsetCheckpointFile {
     private long sequence;
 
     /// Reads the file or its backup. If both are missing or corrupt, there are no offsets.
-    OffsetCheckpointFile(Disk disk, Path file) throws IOException {
+    ///
+    /// @param column which offset of a [DormantEntry] belongs to this file
+    OffsetCheckpointFile(Disk disk, Path file, DormantCheckpoint dormant, int column) throws IOException {
+        this.dormant = dormant;
+        this.column = column;
         this.disk = disk;
         this.file = file;
         var stored = readIfIntact(file);
@@ -97,16 +105,33 @@ final class OffsetCheckpointFile {
 
     /// The offset of the partition, or 0 if there is none.
     long get(PartitionName name) {
-        return offsets.getOrDefault(name, 0L);
+        return Math.max(0, find(name));
+    }
+
+    /// The offset of the partition, or [DormantEntry#ABSENT].
+    long find(PartitionName name) {
+        var offset = offsets.get(name);
+        return offset != null ? offset : dormant.offset(name, column);
     }
 
     boolean contains(PartitionName name) {
+        return find(name) != DormantEntry.ABSENT;
+    }
+
+    /// Whether the offset was set after the partition last went dormant.
+    boolean hasLine(PartitionName name) {
         return offsets.containsKey(name);
+    }
+
+    /// Removes the line of a partition if the [DormantCheckpoint] has the same offset.
+    void removeIfDormant(PartitionName name) {
+        if (find(name) == dormant.offset(name, column)) remove(name);
     }
 
     /// The offset in the file, which counts after a restart; 0 if there is none.
     long writtenOffset(PartitionName name) {
-        return writtenOffsets.getOrDefault(name, 0L);
+        var offset = writtenOffsets.get(name);
+        return offset != null ? offset : Math.max(0, dormant.offset(name, column));
     }
 
     /// Whether the partition may be in the file, now or after the write in progress.
@@ -119,8 +144,8 @@ final class OffsetCheckpointFile {
 
     /// Returns whether the offset has changed.
     boolean put(PartitionName name, long offset) {
-        var before = offsets.put(name, offset);
-        if (before != null && before == offset) return false;
+        if (find(name) == offset) return false;
+        offsets.put(name, offset);
         changes.put(name, Optional.of(offset));
         return true;
     }
@@ -145,8 +170,7 @@ final class OffsetCheckpointFile {
         var newOffsets = new TreeMap<>(writtenOffsets);
         apply(changesInWrite, newOffsets);
         var lines = newOffsets.entrySet().stream()
-                .map(entry -> "%s %d %d"
-                        .formatted(entry.getKey().topic(), entry.getKey().partition(), entry.getValue()))
+                .map(entry -> entry.getKey().topic() + " " + entry.getKey().partition() + " " + entry.getValue())
                 .toList();
         new SealedCheckpoint(++sequence, lines).write(disk, file);
         apply(changesInWrite, writtenOffsets);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /// | `purge-offset-checkpoint` | the log may lack tombstones and transaction markers up to here |
 /// | `replication-offset-checkpoint` | the high watermark |
 ///
-/// Each file has a checksum and a backup ([SealedCheckpoint]).
+/// Each file has a checksum and a backup ([SealedCheckpoint]). The offsets of a dormant log move to
+/// `dormant-offset-checkpoint` ([DormantCheckpoint]), so that these files have only the logs that are in use.
 ///
 /// Thread-safe. Changes are written together, within about a second; [#write] writes them at once. A recovery
 /// point that is too low only makes the next start slower, so a missing or corrupt file is no error. One that
@@ -37,12 +39,15 @@ public final class OffsetCheckpoints {
     static final String CLEANER_OFFSETS = "cleaner-offset-checkpoint";
     static final String PURGE_OFFSETS = "purge-offset-checkpoint";
 
+    static final String DORMANT_OFFSETS = "dormant-offset-checkpoint";
+
     private static final long WRITE_DELAY_MS = 1_000;
     private static final Logger LOG = LoggerFactory.getLogger(OffsetCheckpoints.class);
 
     private final Path dir;
     private final FileIoExecutor fileIoExecutor;
     private final DiskSpace diskSpace;
+    private final DormantCheckpoint dormant;
     private final OffsetCheckpointFile startOffsets;
     private final OffsetCheckpointFile durablePoints;
     private final OffsetCheckpointFile recoveryPoints;
@@ -50,7 +55,7 @@ public final class OffsetCheckpoints {
     private final OffsetCheckpointFile purgedEnds;
     private final OffsetCheckpointFile highWatermarks;
 
-    /// In write order. A high watermark is written before a recovery point that was set after it.
+    /// In the order of their columns, and of writes: a high watermark is written before a later recovery point.
     private final List<OffsetCheckpointFile> files;
 
     /// Callbacks to run after the next successful write.
@@ -64,15 +69,16 @@ public final class OffsetCheckpoints {
         this.dir = dir;
         this.fileIoExecutor = fileIoExecutor;
         this.diskSpace = diskSpace;
-        this.startOffsets = new OffsetCheckpointFile(disk, dir.resolve(START_OFFSETS));
-        this.durablePoints = new OffsetCheckpointFile(disk, dir.resolve(DURABLE_POINTS));
-        this.recoveryPoints = new OffsetCheckpointFile(disk, dir.resolve(RECOVERY_POINTS));
-        this.firstDirtyOffsets = new OffsetCheckpointFile(disk, dir.resolve(CLEANER_OFFSETS));
-        this.purgedEnds = new OffsetCheckpointFile(disk, dir.resolve(PURGE_OFFSETS));
-        this.highWatermarks = new OffsetCheckpointFile(disk, dir.resolve(HIGH_WATERMARKS));
+        this.dormant = new DormantCheckpoint(disk, dir.resolve(DORMANT_OFFSETS));
+        this.startOffsets = new OffsetCheckpointFile(disk, dir.resolve(START_OFFSETS), dormant, 0);
+        this.durablePoints = new OffsetCheckpointFile(disk, dir.resolve(DURABLE_POINTS), dormant, 1);
+        this.recoveryPoints = new OffsetCheckpointFile(disk, dir.resolve(RECOVERY_POINTS), dormant, 3);
+        this.firstDirtyOffsets = new OffsetCheckpointFile(disk, dir.resolve(CLEANER_OFFSETS), dormant, 5);
+        this.purgedEnds = new OffsetCheckpointFile(disk, dir.resolve(PURGE_OFFSETS), dormant, 4);
+        this.highWatermarks = new OffsetCheckpointFile(disk, dir.resolve(HIGH_WATERMARKS), dormant, 2);
         this.files =
                 List.of(startOffsets, durablePoints, highWatermarks, recoveryPoints, purgedEnds, firstDirtyOffsets);
-        if (files.stream().anyMatch(OffsetCheckpointFile::needsRepair)) writeSoon();
+        if (dormant.needsRepair() || files.stream().anyMatch(OffsetCheckpointFile::needsRepair)) writeSoon();
     }
 
     public synchronized long recoveryPoint(PartitionName name) {
@@ -92,7 +98,7 @@ public final class OffsetCheckpoints {
     /// Whether the files with the durable offsets were corrupt when the log directory was opened. Then
     /// [#durablePoint] may be too low.
     public boolean areDurablePointsUncertain() {
-        return durablePoints.wasCorrupt() || recoveryPoints.wasCorrupt();
+        return durablePoints.wasCorrupt() || recoveryPoints.wasCorrupt() || dormant.wasCorrupt();
     }
 
     public synchronized long startOffset(PartitionName name) {
@@ -164,6 +170,26 @@ public final class OffsetCheckpoints {
         if (startOffsets.put(name, offset)) writeSoon();
     }
 
+    /// A flushed log has gone dormant: moves its offsets to the [DormantCheckpoint] with the next write.
+    public synchronized void onDormant(PartitionName name, long fingerprint, LogSummary summary) {
+        durablePoints.put(name, summary.offsets().end());
+        var offsets = files.stream().mapToLong(file -> file.find(name)).toArray();
+        dormant.put(name, new DormantEntry(offsets, fingerprint, summary));
+        writeSoon();
+    }
+
+    /// The entry of a log that went dormant; null if there is none, or if any of its offsets was set since.
+    public synchronized @Nullable DormantEntry dormantEntry(PartitionName name) {
+        for (var file : files) if (file.hasLine(name)) return null;
+        return dormant.find(name);
+    }
+
+    /// Whether there is any offset of a partition.
+    public synchronized boolean contains(PartitionName name) {
+        for (var file : files) if (file.contains(name)) return true;
+        return false;
+    }
+
     /// Removes deleted partitions, and waits until the files no longer contain them. So a new partition of the
     /// same name has no old offsets, not even after a crash.
     public void removeAndWrite(Collection<PartitionName> names) throws IOException {
@@ -182,12 +208,12 @@ public final class OffsetCheckpoints {
 
     private boolean mayBeInFiles(PartitionName name) {
         for (var file : files) if (file.mayBeInFile(name)) return true;
-        return false;
+        return dormant.needsRepair() || dormant.mayBeInFile(name);
     }
 
     /// Removes a deleted partition.
     public synchronized void remove(PartitionName name) {
-        boolean wasKnown = false;
+        boolean wasKnown = dormant.remove(name);
         for (var file : files) wasKnown |= file.remove(name);
         if (wasKnown) writeSoon();
     }
@@ -239,9 +265,9 @@ public final class OffsetCheckpoints {
     /// Writes the changes, and waits until they are on the disk.
     public void write() throws IOException {
         synchronized (writeLock) {
+            writeDormant();
             List<OffsetCheckpointFile> changed;
             synchronized (this) {
-                isWriteScheduled = false;
                 changed =
                         files.stream().filter(OffsetCheckpointFile::takeChanges).toList();
             }
@@ -252,6 +278,25 @@ public final class OffsetCheckpoints {
             } finally {
                 onWriteEnded(changed, isWritten);
             }
+        }
+    }
+
+    /// An offset leaves its own file only when it is on the disk in the [DormantCheckpoint].
+    private void writeDormant() throws IOException {
+        synchronized (this) {
+            isWriteScheduled = false;
+            if (!dormant.takeChanges()) return;
+        }
+        try {
+            dormant.write();
+        } catch (IOException e) {
+            synchronized (this) {
+                dormant.onWriteFailed();
+            }
+            throw e;
+        }
+        synchronized (this) {
+            for (var name : dormant.onWritten()) for (var file : files) file.removeIfDormant(name);
         }
     }
 

@@ -29,15 +29,17 @@ public final class PostponedReplay {
 
     /// Replays what was postponed for a partition, if anything was. Call this before its log is opened. Blocks.
     ///
+    /// @return whether there was anything
     /// @throws IOException when that is still not possible: then the entries are kept, and the log must not be
     ///     opened
-    public static void finish(PartitionDir partitionDir) throws IOException {
+    public static boolean finish(PartitionDir partitionDir) throws IOException {
         var logDir = partitionDir.logDir();
         var file = fileOf(logDir.path(), new WalPartition(partitionDir.topicId(), partitionDir.name()));
-        if (!logDir.disk().exists(file)) return;
+        if (!logDir.disk().exists(file)) return false;
         var salt = WalSalt.read(logDir.disk(), logDir.path());
         WalReplay.replay(logDir, WalReader.find(logDir.disk(), List.of(file), salt));
         delete(logDir.disk(), file);
+        return true;
     }
 
     /// Whether anything was postponed for a partition.

@@ -7,14 +7,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Makes full files of the write-ahead log free for reuse: syncs the segments that they have copies for, and records
 /// in the checkpoints how far each log is durable. Commits continue meanwhile.
 ///
-/// All methods except [#reclaim] need the [WalLock]. [#reclaim] acquires it after its own monitor, which
-/// it holds throughout.
+/// All methods except [#reclaim] and [#hasEntriesOf] need the [WalLock]. [#reclaim] acquires it after its own
+/// monitor, which it holds throughout.
 final class WalReclaimer {
 
     /// Delay before reclaiming is retried after a failure that passes.
@@ -30,6 +31,9 @@ final class WalReclaimer {
 
     /// The logs that need entries of the write-ahead log.
     private final Set<LogCommitState> logsInWal = new LinkedHashSet<>();
+
+    /// The partitions of which a start may find entries, needed or not. File threads read it without the lock.
+    private final Set<WalPartition> partitionsInWal = ConcurrentHashMap.newKeySet();
 
     private boolean isScheduled;
 
@@ -49,7 +53,7 @@ final class WalReclaimer {
 
     /// The write-ahead log has an entry of this log.
     void add(LogCommitState log) {
-        logsInWal.add(log);
+        if (logsInWal.add(log)) partitionsInWal.add(log.partition());
     }
 
     /// The entries of this log are not needed any more.
@@ -57,14 +61,20 @@ final class WalReclaimer {
         logsInWal.remove(log);
     }
 
-    /// The entries of all logs of this partition are not needed any more.
-    void removeLogsOf(WalPartition partition) {
-        logsInWal.removeIf(log -> log.partition().equals(partition));
+    /// The write-ahead log says that these partitions are deleted.
+    void onDeleted(Set<WalPartition> partitions) {
+        logsInWal.removeIf(log -> partitions.contains(log.partition()));
+        partitions.forEach(this::forget);
     }
 
-    /// Whether entries of a log of this partition may be needed.
-    boolean hasLogOf(WalPartition partition) {
-        return logsInWal.stream().anyMatch(log -> log.partition().equals(partition));
+    /// The same for a partition whose log is removed already.
+    void forget(WalPartition partition) {
+        partitionsInWal.remove(partition);
+    }
+
+    /// Whether a start may find entries of this partition.
+    boolean hasEntriesOf(WalPartition partition) {
+        return partitionsInWal.contains(partition);
     }
 
     /// Whether files must be reclaimed before the next commit.

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -71,7 +72,11 @@ public final class WalReplay {
         reader.forEachEntry(entry -> partitions
                 .computeIfAbsent(entry.partition(), _ -> new WalPartitionState())
                 .add(entryCount++, entry));
-        partitions.entrySet().removeIf(entry -> entry.getValue().isDeleted() || !isNeeded(entry.getKey()));
+        partitions
+                .entrySet()
+                .removeIf(entry -> entry.getValue().isDeleted()
+                        || isDormant(entry.getKey(), entry.getValue())
+                        || !isNeeded(entry.getKey()));
         if (partitions.isEmpty()) return;
 
         entryCount = 0;
@@ -123,6 +128,14 @@ public final class WalReplay {
     private void restoreDurablePoint(PartitionName name, WalPartitionState state) {
         var points = logDir.checkpoints();
         points.setDurablePoint(name, state.durableEnd(points.durablePoint(name)));
+    }
+
+    /// Whether the log was flushed and went dormant after all its entries.
+    private boolean isDormant(WalPartition partition, WalPartitionState state) {
+        var entry = logDir.checkpoints().dormantEntry(partition.name());
+        return entry != null
+                && state.unfinishedTruncation() == null
+                && state.durableEnd(0) == entry.summary().offsets().end();
     }
 
     /// Whether the entries of a partition are needed: not if its directory belongs to a later topic of the same
@@ -209,6 +222,20 @@ public final class WalReplay {
     }
 
     private void syncChangedSegments() throws IOException {
+        var dirs = changedSegments.values().stream()
+                .distinct()
+                .map(this::partitionDir)
+                .toList();
+        try {
+            logDir.disk().syncFiles(List.copyOf(changedSegments.keySet()));
+            logDir.disk().syncDirectories(dirs);
+        } catch (TransientDiskException e) {
+            LOG.debug("the segments are synced one by one, to find the partitions that have to wait", e);
+            syncOneByOne();
+        }
+    }
+
+    private void syncOneByOne() throws IOException {
         var dirs = new LinkedHashMap<Path, WalPartition>();
         for (var segment : changedSegments.entrySet()) {
             tryFor(segment.getValue(), () -> sync(segment.getKey()));

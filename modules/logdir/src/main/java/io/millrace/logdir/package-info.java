@@ -19,6 +19,7 @@
 ///   [WalReader], [WalPartitionState].
 /// - Files: [PartitionName], [LogFileNames], [PartitionMetadataFile], [OffsetCheckpoints],
 ///   [SegmentSync].
+/// - Dormant logs: [LogSummary], [DormantCheckpoint], [JournalFile], [BatchedSyncs].
 /// - Context: [LogDirContext], [PartitionDir], [LogDirMetrics].
 ///
 /// Read [GroupCommit] first, then [WriteAheadLog] and [WalReplay]; docs/decisions/0014 has the reasons.

@@ -124,6 +124,10 @@ public final class DirectoryMoves {
         begin(partition, target);
     }
 
+    boolean isMoving(PartitionId id) {
+        return moves.containsKey(id);
+    }
+
     /// A partition was opened: continues its move if a previous process had begun one.
     void onOpened(Partition partition) {
         if (moves.containsKey(partition.id())) return;

@@ -69,6 +69,7 @@ final class FollowerState {
     private final TruncationGuard truncationGuard;
     private final FetchedBacklog backlog = new FetchedBacklog();
     private int failures;
+    private boolean isPaused;
 
     /// Whether the leader has confirmed in this epoch that both logs match; see the second invariant.
     private boolean isConfirmed;
@@ -103,9 +104,20 @@ final class FollowerState {
         return partition;
     }
 
-    /// Whether the partition still follows this leader in this epoch.
+    /// Whether the partition still fetches from this leader in this epoch.
     boolean isCurrent() {
-        return partition.role().followerState() == this;
+        return partition.role().followerState() == this && !isPaused;
+    }
+
+    /// The leader is dormant with the same log, so all records here are committed, and there is nothing to fetch.
+    void pause() {
+        isPaused = true;
+        leaderHighWatermark = log.endOffset();
+        truncationGuard.forget(partition);
+    }
+
+    boolean isPaused() {
+        return isPaused;
     }
 
     int nodeId() {

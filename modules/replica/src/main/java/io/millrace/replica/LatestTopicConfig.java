@@ -23,6 +23,8 @@ final class LatestTopicConfig {
         var known = config;
         if (known != null && image.index() == imageIndex && name.equals(topic)) return known;
         var resolved = context.config(image, name);
+        // thousands of dormant replicas share it
+        if (known != null && resolved.equals(known)) resolved = known;
         config = resolved;
         imageIndex = image.index();
         topic = name;

@@ -6,6 +6,8 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a partition leader during one leader epoch: how far the followers have replicated, and which
@@ -158,6 +160,23 @@ final class LeaderState {
         if (follower == null || follower.brokerEpoch() != brokerEpoch) return true;
         follower.onDurable(end, logEndAt(logEnd, nowNs));
         return follower.isRequiredForCommit();
+    }
+
+    /// Whether the ISR stays as it is, and all followers that are up have this log.
+    boolean isSettled(long logStart, long logEnd, IntPredicate isUp) {
+        if (isRequestInFlight || leadership.isUnconfirmed()) return false;
+        for (var follower : followers) {
+            boolean hasLog = follower.isInSync() && follower.durableEnd() >= logEnd && follower.logStart() >= logStart;
+            if (!hasLog && (follower.isRequiredForCommit() || isUp.test(follower.node()))) return false;
+        }
+        return true;
+    }
+
+    /// Passes on the followers that may have stopped fetching: they have something to do, and have not done it.
+    void forEachSilentFollower(long logStart, long nowNs, IntConsumer action) {
+        for (var follower : followers)
+            if (!follower.isInSync() || follower.logStart() < logStart || follower.hasGoalBefore(nowNs))
+                action.accept(follower.node());
     }
 
     /// The ISR change to request now, or null: removes followers that lag, and adds those that have caught up.

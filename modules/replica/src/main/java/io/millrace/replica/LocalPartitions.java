@@ -6,13 +6,16 @@ import io.millrace.model.metrics.Metrics;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions of this node that belong to one shard, by topic and partition index: open ones, and those that
-/// are being opened, truncated or closed. Belongs to the shard's loop.
+/// The partitions of this node that belong to one shard, by topic and partition index: open, dormant, or
+/// between the two. Belongs to the shard's loop.
 final class LocalPartitions {
 
     /// The partitions of one topic.
@@ -38,6 +41,7 @@ final class LocalPartitions {
     }
 
     private final Map<Uuid, LocalTopic> topics = new HashMap<>();
+    private final Set<PartitionSlot> open = new LinkedHashSet<>();
 
     /// The slot of a partition; null if the shard does not have the partition.
     @Nullable
@@ -65,13 +69,31 @@ final class LocalPartitions {
 
     /// Every partition that is open.
     List<Partition> open() {
-        var open = new ArrayList<Partition>();
-        for (var localTopic : topics.values()) {
-            for (var slot : localTopic.slots) {
-                if (slot != null && slot.partition != null) open.add(slot.partition);
-            }
-        }
-        return open;
+        var partitions = new ArrayList<Partition>(open.size());
+        for (var slot : open) partitions.add(Objects.requireNonNull(slot.partition));
+        return partitions;
+    }
+
+    /// The slots of the partitions that are open.
+    List<PartitionSlot> openSlots() {
+        return List.copyOf(open);
+    }
+
+    /// All slots. Not for periodic work: most may be dormant.
+    List<PartitionSlot> slots() {
+        return topics.keySet().stream()
+                .flatMap(topic -> ofTopic(topic).stream())
+                .toList();
+    }
+
+    void onOpened(PartitionSlot slot, Partition partition) {
+        slot.partition = partition;
+        open.add(slot);
+    }
+
+    void onClosed(PartitionSlot slot) {
+        slot.partition = null;
+        open.remove(slot);
     }
 
     /// The entry of a topic, whose `slots` has an element for each partition. Creates it for a new topic.
@@ -86,6 +108,7 @@ final class LocalPartitions {
     /// Removes a topic with all its partitions; null if it is not known.
     @Nullable
     LocalTopic removeTopic(Uuid topic) {
+        ofTopic(topic).forEach(open::remove);
         return topics.remove(topic);
     }
 

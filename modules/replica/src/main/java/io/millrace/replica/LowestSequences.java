@@ -79,4 +79,8 @@ final class LowestSequences {
     void clear() {
         refused.clear();
     }
+
+    boolean isEmpty() {
+        return refused.isEmpty();
+    }
 }

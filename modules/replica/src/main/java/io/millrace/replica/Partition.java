@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 ///    stable offset.
 /// 4. After a failed write the partition is offline: nothing is appended or acknowledged any more. If the reason
 ///    passes, such as a full disk, the shard opens the log again, as another [Partition].
-public final class Partition {
+public final class Partition implements Replica {
 
     private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
 
@@ -54,6 +54,7 @@ public final class Partition {
     private final PartitionTiers tiers;
     private final MirrorLog mirror;
     private final PartitionAppender appender;
+    private final PartitionUsage usage = new PartitionUsage();
     private TopicConfig config;
     private boolean isOffline;
     private @Nullable IOException failure;
@@ -93,6 +94,7 @@ public final class Partition {
     /// @param release runs exactly once, when the bytes are no longer needed
     /// @return completes when the records are as durable as `acks` requires, or with a refusal
     public Promise<AppendResult> append(ByteBuffer records, AppendOptions options, Runnable release) {
+        usage.onUsed();
         return appender.append(records, options, release);
     }
 
@@ -124,6 +126,7 @@ public final class Partition {
 
     /// The log has written all appended batches, `bytes` more than before.
     void onWritten(long bytes) {
+        usage.onUsed();
         publishSize();
         role.onWritten(bytes);
         fetchWaiters.notifyFollowers();
@@ -190,7 +193,7 @@ public final class Partition {
         return deletions;
     }
 
-    /// Which records are in the object store, and which in the local log.
+    @Override
     public PartitionTiers tiers() {
         return tiers;
     }
@@ -235,11 +238,12 @@ public final class Partition {
         fetchWaiters.addListener(reader, listener);
     }
 
-    /// The same for a consumer that reads up to the high watermark.
+    @Override
     public void addListener(Runnable listener) {
         fetchWaiters.addListener(ReadContext.Consumer.ANY_EPOCH, listener);
     }
 
+    @Override
     public void removeListener(Runnable listener) {
         fetchWaiters.removeListener(listener);
     }
@@ -249,20 +253,19 @@ public final class Partition {
         return fetchWaiters.size();
     }
 
-    /// NONE when this node serves readers as the leader in `leaderEpoch` (-1: any), else the error for the
-    /// response.
+    @Override
     public Errors checkLeaderEpoch(int leaderEpoch) {
         if (isOffline) return Errors.KAFKA_STORAGE_ERROR;
         var leadership = role.leadership();
         return servesWithoutQuorum() ? leadership.checkEpoch(leaderEpoch) : leadership.checkLeaderEpoch(leaderEpoch);
     }
 
-    /// Whether this node serves readers without a quorum: as the leader, or in place of one that has stopped.
+    @Override
     public boolean servesWithoutQuorum() {
         return replication.servesWithoutQuorum(state());
     }
 
-    /// Whether a follower has the records from `offset` on, or its log ends there, as far as this leader knows.
+    @Override
     public boolean replicaHasOffset(int node, long offset) {
         var leader = role.leaderState();
         return leader != null && leader.replicaHasOffset(node, offset);
@@ -367,7 +370,7 @@ public final class Partition {
         return WriteMode.of(replication.image(), id());
     }
 
-    /// Whether this node leads the partition, and its log can be used.
+    @Override
     public boolean isLeader() {
         return role.leadership().isLocalLeader() && !isOffline;
     }
@@ -382,13 +385,12 @@ public final class Partition {
         return isOffline;
     }
 
-    /// Whether this node leads, and its high watermark certainly covers every committed record: those of earlier
-    /// leaders too, and no later leader can have been elected without this node knowing. Otherwise the latest
-    /// offset must not be reported (KIP-207).
+    @Override
     public boolean hasAllCommittedRecords() {
         return commitProgress.hasAllCommittedRecords();
     }
 
+    @Override
     public PartitionId id() {
         return id;
     }
@@ -397,10 +399,12 @@ public final class Partition {
         return id.topicId();
     }
 
+    @Override
     public String topic() {
         return topic;
     }
 
+    @Override
     public PartitionState state() {
         return role.leadership().state();
     }
@@ -413,26 +417,37 @@ public final class Partition {
         return log;
     }
 
+    @Override
+    public long sizeBytes() {
+        return metrics.sizeBytes();
+    }
+
+    /// What keeps it from going dormant.
+    public PartitionUsage usage() {
+        return usage;
+    }
+
     /// Its size and traffic.
     public PartitionMetrics metrics() {
         return metrics;
     }
 
+    @Override
     public long highWatermark() {
         return commitProgress.highWatermark();
     }
 
-    /// The last stable offset: the first record of the earliest transaction that is open or whose marker is not
-    /// committed; without any, the high watermark. Goes back only when the log is truncated.
+    @Override
     public long lastStableOffset() {
         return commitProgress.lastStableOffset();
     }
 
-    /// The first offset that is not deleted, in either tier.
+    @Override
     public long logStartOffset() {
         return tiers.startOffset();
     }
 
+    @Override
     public long logEndOffset() {
         return log.endOffset();
     }
@@ -447,12 +462,12 @@ public final class Partition {
         return log.lastAppendNs();
     }
 
-    /// Whether the disk takes more records. For internal topics, a part of it is reserved.
+    @Override
     public boolean takesRecords() {
         return TopicNameRules.isInternal(topic) ? log.takesInternalRecords() : log.takesRecords();
     }
 
-    /// The log directory that the partition is in.
+    @Override
     public Path logDir() {
         return log.logDir();
     }

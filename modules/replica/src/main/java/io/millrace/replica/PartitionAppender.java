@@ -413,6 +413,11 @@ final class PartitionAppender implements PartitionExtension.Host {
         }
     }
 
+    /// Whether any batch is on its way to the log.
+    boolean isBusy() {
+        return isWriteScheduled || !validations.isEmpty() || transactions.isBusy() || extensions.isBusy();
+    }
+
     /// Writes what was appended in this event loop iteration so far, if anything.
     void writeNow() {
         if (isWriteScheduled) write();

@@ -88,6 +88,11 @@ public interface PartitionExtension {
         return false;
     }
 
+    /// Whether it has work in progress, so that the partition must not go dormant.
+    default boolean isBusy() {
+        return false;
+    }
+
     /// Whether a batch only makes records go away. Then no disk quota refuses it, and it may use the reserve of
     /// the disk. Called only for a batch that would be refused otherwise.
     default boolean onlyDeletes(RecordBatch batch, AppendOptions options) {

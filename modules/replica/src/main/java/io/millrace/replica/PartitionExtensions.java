@@ -75,6 +75,12 @@ final class PartitionExtensions implements PartitionExtension {
     }
 
     @Override
+    public boolean isBusy() {
+        for (var extension : all) if (extension.isBusy()) return true;
+        return false;
+    }
+
+    @Override
     public boolean onlyDeletes(RecordBatch batch, AppendOptions options) {
         for (var extension : all) if (extension.onlyDeletes(batch, options)) return true;
         return false;

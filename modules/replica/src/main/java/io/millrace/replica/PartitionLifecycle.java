@@ -2,13 +2,14 @@ package io.millrace.replica;
 
 import io.millrace.disk.TransientDiskException;
 import io.millrace.log.Log;
+import io.millrace.log.directory.DormantLog;
 import io.millrace.log.directory.LogDirectories;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.directory.LogOpenResult;
 import io.millrace.log.directory.LogRequest;
+import io.millrace.log.directory.LogRequest.EarlierRecords;
 import io.millrace.log.directory.OfflineLogDirException;
 import io.millrace.logdir.BrokenInvariantException;
-import io.millrace.logdir.PartitionName;
 import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.metadata.image.Topic;
@@ -18,6 +19,7 @@ import io.millrace.replica.LocalPartitions.LocalTopic;
 import io.millrace.replica.Shard.LookupResult;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
@@ -55,6 +57,8 @@ final class PartitionLifecycle {
     private final ShardReplication replication;
     private final DirectoryMoves directoryMoves;
     private final LatestTopicConfig latestConfig;
+    private final Dormancy dormancy;
+    private final LogSearch search;
     private final ArrayDeque<PartitionSlot> unopened = new ArrayDeque<>();
     private int openingCount;
     private volatile int unopenedCount;
@@ -76,6 +80,8 @@ final class PartitionLifecycle {
         this.latestConfig = new LatestTopicConfig(context);
         this.replication = new ShardReplication(loop, context, image, shards, this::truncateOrRestart, this::reopen);
         this.directoryMoves = new DirectoryMoves(loop, context, new MovablePartitions(), image);
+        this.dormancy = new Dormancy(loop, context, partitions, this, replication);
+        this.search = new LogSearch(context.logDirectories(), replication, this::onSearched);
     }
 
     /// What [DirectoryMoves] may do with the partitions of this shard.
@@ -91,7 +97,7 @@ final class PartitionLifecycle {
         public Runnable close(Partition partition) {
             var slot = slotOf(partition);
             if (slot == null) throw new IllegalStateException(partition + " is not open on this shard");
-            slot.partition = null;
+            partitions.onClosed(slot);
             partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
             return () -> onLogClosed(slot);
         }
@@ -105,10 +111,61 @@ final class PartitionLifecycle {
         return directoryMoves;
     }
 
+    Dormancy dormancy() {
+        return dormancy;
+    }
+
     /// The slot in which a partition is open; null if it is not open any more.
     private @Nullable PartitionSlot slotOf(Partition partition) {
         var slot = partitions.find(partition.id());
         return slot == null || slot.partition != partition ? null : slot;
+    }
+
+    /// Queues a partition that is new on this shard. It starts dormant if its log allows that.
+    void load(PartitionSlot slot) {
+        if (dormancy.isOn() && Dormancy.isAllowed(image.get(), slot)) search.add(slot);
+        else openLater(slot);
+    }
+
+    private void onSearched(PartitionSlot slot, @Nullable DormantLog log) {
+        // the result is out of date if the log has been opened meanwhile
+        if (slot.isRequested || slot.closedNs != null || partitions.find(slot.id) != slot) return;
+        if (log == null) {
+            openLater(slot);
+        } else if (!isLocalReplica(slot)) {
+            remove(slot);
+        } else {
+            var topic = image.get().topic(slot.id.topicId()).orElseThrow();
+            beginDormancy(
+                    slot, new DormantReplica(slot, log, leadership(topic, slot), config(topic), replication, null));
+        }
+    }
+
+    private void beginDormancy(PartitionSlot slot, DormantReplica replica) {
+        slot.earlierRecords = replica.log().hasFiles() ? EarlierRecords.EXPECTED : EarlierRecords.POSSIBLE;
+        slot.metrics.registerSize(slot.id.index(), replica.summary()::sizeBytes);
+        dormancy.begin(slot, replica);
+    }
+
+    /// Closes the flushed log of an idle partition. Fetches that wait at its end go on waiting at `replica`.
+    void closeAsDormant(PartitionSlot slot, Partition partition, DormantReplica replica) {
+        partitions.onClosed(slot);
+        slot.isRequested = false;
+        slot.closedNs = context.clock().monotonicNs();
+        beginDormancy(slot, replica);
+        partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
+        replication.notices().sendToAll(replica);
+        var directory = replica.log().directory();
+        directory.runBlocking(
+                partition.log(), log -> directory.dormantLogs().close(log, replica.summary()), loop, result -> {
+                    if (result instanceof LogOpenResult.Failed(var cause)) {
+                        LOG.warn("the log of {} could not be closed, and is opened again", slot, cause);
+                        partition.close();
+                        dormancy.end(slot);
+                    }
+                    if (slot.isRequested || slot.dormant == null) onLogClosed(slot);
+                    else slot.isStarted = false;
+                });
     }
 
     /// Queues a partition, which [#openNext] opens after those before it.
@@ -119,10 +176,11 @@ final class PartitionLifecycle {
     /// Opens the next partitions in the queue.
     void openNext() {
         while (openingCount < MAX_OPENING && !unopened.isEmpty()) open(unopened.poll());
-        unopenedCount = unopened.size() + openingCount;
+        search.searchNext(this::openNext);
+        unopenedCount = search.size() + unopened.size() + openingCount;
     }
 
-    /// The number of partitions that are not open yet; may be read from any thread.
+    /// The number of partitions that are neither open nor dormant yet; may be read from any thread.
     int unopenedCount() {
         return unopenedCount;
     }
@@ -130,22 +188,24 @@ final class PartitionLifecycle {
     /// Starts to open a partition at once, unless that has been done already.
     void open(PartitionSlot slot) {
         var topic = image.get().topic(slot.id.topicId());
-        if (slot.isStarted || topic.isEmpty()) return;
+        slot.isRequested = true;
+        if (slot.isStarted || topic.isEmpty() || partitions.find(slot.id) != slot) return;
         slot.markOpening();
-        openingCount++;
+        boolean isWaking = slot.dormant != null;
+        if (!isWaking) openingCount++;
         var leadership = leadership(topic.get(), slot);
         var request = new LogRequest(
-                new PartitionName(slot.topic, slot.id.index()),
+                slot.name(),
                 slot.id.topicId(),
                 config(topic.get()).log(),
-                leadership.earlierRecords(),
+                Objects.requireNonNullElse(slot.earlierRecords, leadership.earlierRecords()),
                 loop);
         var placement = new LogDirectories.Placement(
                 leadership.state().hasLeader(),
                 image.get().level().includes(ClusterLevel.LOG_DIRECTORIES),
                 leadership.state().original().size() == 1);
         context.logDirectories().openLog(request, placement, opened -> {
-            openingCount--;
+            if (!isWaking) openingCount--;
             if (isDeleted(slot)) deleteLog(slot);
             else onOpened(slot, opened);
             openNext();
@@ -158,6 +218,7 @@ final class PartitionLifecycle {
             case LogOpenResult.Failed(var cause) -> {
                 boolean isTransient = cause instanceof TransientDiskException;
                 long retryNs = isTransient ? TRANSIENT_RETRY_NS : RETRY_NS;
+                dormancy.end(slot);
                 boolean isNewReason = slot.fail(cause.toString());
                 if (isNewReason && cause instanceof OfflineLogDirException) {
                     LOG.error("partition {} is offline: {}", slot, cause.getMessage());
@@ -191,32 +252,46 @@ final class PartitionLifecycle {
         var topic = image.get().topic(slot.id.topicId()).orElseThrow();
         var partition = new Partition(
                 slot.id, slot.topic, log, leadership(topic, slot), config(topic), replication, slot.metrics);
-        slot.metrics.registerSize(partition);
-        slot.partition = partition;
+        slot.metrics.registerSize(slot.id.index(), partition.metrics()::sizeBytes);
+        slot.earlierRecords = null;
+        partitions.onOpened(slot, partition);
         if (slot.clearFailure()) LOG.info("partition {} is open again", partition);
         directoryMoves.onOpened(partition);
         partition.role().startEpoch();
+        dormancy.end(slot);
         if (!partition.leadership().isLocalReplica()) stopReplica(slot);
         else if (slot.partition == partition) slot.completeWaiters(new LookupResult.Local(partition));
     }
 
     /// Stops a partition of which this node is not a replica any more; [MovedReplicaDeletion] deletes its files.
     void stopReplica(PartitionSlot slot) {
+        if (slot.dormant != null) stopDormant(slot, slot.dormant);
         var partition = slot.partition;
         if (partition == null) return;
         LOG.info("this node is not a replica of partition {} any more", partition);
-        slot.partition = null;
+        partitions.onClosed(slot);
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-        // after a skip, the quorum may have lost the assignment instead of moving the partition
-        boolean mayBeUnique = image.get()
-                .partition(slot.id)
-                .filter(state -> state.hasSkippedSince(partition.state()))
-                .isPresent();
+        boolean mayBeUnique = mayBeUnique(partition);
         LogDirectory.BlockingOperation close = log -> {
             if (mayBeUnique) context.logDirectories().of(log).strays().markConflict(log);
             log.close();
         };
         context.logDirectories().runBlocking(partition.log(), close, loop, _ -> onLogClosed(slot));
+    }
+
+    private void stopDormant(PartitionSlot slot, DormantReplica replica) {
+        if (replica.log().hasFiles() && mayBeUnique(replica))
+            replica.log().directory().strays().markConflictSoon(slot.name());
+        if (!slot.isStarted) remove(slot);
+        dormancy.end(slot);
+    }
+
+    /// After a skip, the quorum may have lost the assignment instead of moving the partition.
+    private boolean mayBeUnique(Replica replica) {
+        return image.get()
+                .partition(replica.id())
+                .filter(state -> state.hasSkippedSince(replica.state()))
+                .isPresent();
     }
 
     /// Truncates or restarts the log of a replica on a file thread. Meanwhile the partition is not open;
@@ -244,7 +319,7 @@ final class PartitionLifecycle {
             case FollowerState.Action.SkipTo(long start) -> log -> skipTo(log, start);
             case FollowerState.Action.Continue _, FollowerState.Action.Backoff _ -> _ -> {};
         };
-        slot.partition = null;
+        partitions.onClosed(slot);
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
         context.logDirectories().runBlocking(partition.log(), operation, loop, opened -> {
             if (isDeleted(slot)) {
@@ -274,7 +349,7 @@ final class PartitionLifecycle {
         loop.execute(() -> {
             var slot = slotOf(partition);
             if (slot == null) return;
-            slot.partition = null;
+            partitions.onClosed(slot);
             partition.stop(Errors.KAFKA_STORAGE_ERROR);
             partition.close();
             // a leader that returned at once would meet the same defect again, and no other replica would take over
@@ -308,7 +383,7 @@ final class PartitionLifecycle {
     private void remove(PartitionSlot slot) {
         if (partitions.remove(slot)) {
             directoryMoves.cancel(slot.id);
-            movedReplicas.add(slot.id, slot.topic);
+            if (slot.mayHaveFiles()) movedReplicas.add(slot.id, slot.topic);
         }
         slot.completeWaiters(new LookupResult.Unavailable(Errors.NOT_LEADER_OR_FOLLOWER));
     }
@@ -320,6 +395,11 @@ final class PartitionLifecycle {
         var deleted = partitions.removeTopic(id);
         if (deleted == null) return;
         if (image.get().topic(deleted.name).isEmpty()) deleted.metrics.removeTopic();
+        for (var slot : deleted.slots) {
+            if (slot == null || slot.dormant == null) continue;
+            slot.deleteDelayMs = slot.dormant.config().log().fileDeleteDelayMs();
+            dormancy.end(slot);
+        }
         delete(deleted, 0);
     }
 
@@ -348,7 +428,7 @@ final class PartitionLifecycle {
     /// the log.
     private void deleteLog(PartitionSlot slot) {
         directoryMoves.cancel(slot.id);
-        context.logDirectories().delete(slot.id, slot.topic);
+        if (slot.mayHaveFiles()) context.logDirectories().delete(slot.id, slot.topic, slot.deleteDelayMs);
         slot.completeWaiters(new LookupResult.Unavailable(Errors.UNKNOWN_TOPIC_ID));
     }
 

@@ -5,6 +5,7 @@ import io.millrace.log.LogCleaner;
 import io.millrace.log.compaction.CleaningResult.Outcome;
 import io.millrace.log.compaction.CompactionBacklog;
 import io.millrace.log.scrub.LogScrubber;
+import io.millrace.metadata.image.ClusterLevel;
 import io.millrace.model.Promise;
 import io.millrace.net.Loop;
 import java.io.IOException;
@@ -71,9 +72,27 @@ final class PartitionMaintenance {
 
     /// One step of flushing a log that has not been written to for a while.
     ///
-    /// @return whether there was something to do
+    /// @return whether it has requested syncs of its own
     boolean flushIfIdle() {
-        return !partition.isOffline() && log.flushIfIdle();
+        return !partition.isOffline()
+                && log.idle().flushIfIdle(replication.image().level().includes(ClusterLevel.LARGE_CLUSTERS));
+    }
+
+    /// One step of what the log does before it goes dormant.
+    ///
+    /// @return whether nothing is left to do
+    boolean finish(LogScrubber scrubber) {
+        if (isSuspect || scrubber.isSuspect(log.name())) return false;
+        try {
+            log.tierableLog().rollIfOverdue();
+        } catch (IOException e) {
+            partition.goOffline(e);
+            return false;
+        }
+        log.idle().flush(true);
+        if (!log.idle().hasDeletedSegments()) return log.idle().isFlushed();
+        partition.tiers().deleteSegments();
+        return false;
     }
 
     /// A tiered partition is compacted in the store: here, tombstones would go while their values stay there.
@@ -123,7 +142,7 @@ final class PartitionMaintenance {
                     partition.publishSize();
                     promise.complete(result.outcome());
                 });
-        return isStarted ? promise : Promise.completed(Outcome.NOTHING_TO_DO);
+        return isStarted ? partition.usage().keepOpenFor(promise) : Promise.completed(Outcome.NOTHING_TO_DO);
     }
 
     /// Whether part of the log is due for verification, by schedule or because it is suspect.
@@ -146,6 +165,6 @@ final class PartitionMaintenance {
             partition.publishSize();
             promise.complete(outcome);
         });
-        return isStarted ? promise : Promise.completed(LogScrubber.Outcome.RETRY_LATER);
+        return isStarted ? partition.usage().keepOpenFor(promise) : Promise.completed(LogScrubber.Outcome.RETRY_LATER);
     }
 }

@@ -49,6 +49,7 @@ public final class PartitionReader {
     /// See [Partition#read].
     ReadResult read(ReadContext reader, long offset, int maxBytes, boolean atLeastOneBatch) {
         corruptionDetector.onFetch(reader, offset);
+        if (offset != log.endOffset()) partition.usage().onUsed();
         var error = checkReader(reader);
         if (error != Errors.NONE) return new ReadResult.Refused(error, -1, -1);
         if (reader instanceof ReadContext.Follower follower) {

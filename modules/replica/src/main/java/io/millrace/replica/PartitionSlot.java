@@ -1,5 +1,7 @@
 package io.millrace.replica;
 
+import io.millrace.log.directory.LogRequest.EarlierRecords;
+import io.millrace.logdir.PartitionName;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.Shard.LookupResult;
@@ -8,9 +10,12 @@ import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// The state of one partition in its [Shard]: queued for opening, being opened, open, being truncated or closed by
-/// a file thread, or failed. Requests for the partition wait here until it is open. Belongs to the shard's loop.
+/// The state of one partition in its [Shard]: queued, dormant, being opened, open, being truncated or closed by a
+/// file thread, or failed. Requests for the partition wait here until it is open. Belongs to the shard's loop.
 final class PartitionSlot {
+
+    /// A partition with pauses of up to this power of two times `partition.idle.ms` ends up staying open.
+    private static final int MAX_SHORT_SLEEPS = 3;
 
     final PartitionId id;
     final String topic;
@@ -20,8 +25,31 @@ final class PartitionSlot {
     @Nullable
     Partition partition;
 
-    /// Whether opening has started, even if it has ended since. False again before a retry.
+    /// Set from when the log begins to close until it is open again.
+    @Nullable
+    DormantReplica dormant;
+
+    /// Whether opening has started, even if it has ended since. False again before a retry, and while dormant.
     boolean isStarted;
+
+    /// Whether the log has been asked for since it last began to go dormant.
+    boolean isRequested;
+
+    /// `EXPECTED` if it went dormant with files, `POSSIBLE` without; null if its log has been open since.
+    @Nullable
+    EarlierRecords earlierRecords;
+
+    /// How often in a row it was woken soon after it went dormant. Each time doubles the wait for the next.
+    int shortSleeps;
+
+    /// When its log last began to close; null if it has not been open.
+    @Nullable
+    Long closedNs;
+
+    /// The `file.delete.delay.ms` for a log that is deleted without being open.
+    long deleteDelayMs = TopicConfig.DEFAULT.log().fileDeleteDelayMs();
+
+    private @Nullable List<Promise<Boolean>> loadWaiters;
 
     private boolean hasFailed;
 
@@ -45,6 +73,41 @@ final class PartitionSlot {
         return promise;
     }
 
+    /// Completes when the partition is open or dormant, or cannot be opened.
+    Promise<Boolean> whenLoaded() {
+        if (hasFailed || replica() != null) return Promise.completed(true);
+        var promise = new Promise<Boolean>();
+        if (loadWaiters == null) loadWaiters = new ArrayList<>();
+        loadWaiters.add(promise);
+        return promise;
+    }
+
+    void onLoaded() {
+        var completed = loadWaiters;
+        loadWaiters = null;
+        if (completed != null) completed.forEach(promise -> promise.complete(true));
+    }
+
+    /// The replica is not dormant any more.
+    void onAwake(long nowNs, long maxIdleNs) {
+        boolean wasShort = closedNs != null && ((nowNs - closedNs) >> MAX_SHORT_SLEEPS) < maxIdleNs;
+        shortSleeps = wasShort ? Math.min(shortSleeps + 1, MAX_SHORT_SLEEPS) : 0;
+    }
+
+    boolean mayHaveFiles() {
+        return isRequested || earlierRecords != EarlierRecords.POSSIBLE;
+    }
+
+    /// Null unless it is open or dormant.
+    @Nullable
+    Replica replica() {
+        return partition != null ? partition : dormant;
+    }
+
+    PartitionName name() {
+        return new PartitionName(topic, id.index());
+    }
+
     /// The look-up has timed out.
     void removeWaiter(Promise<LookupResult> promise) {
         waiters.remove(promise);
@@ -55,6 +118,7 @@ final class PartitionSlot {
         var completed = waiters;
         waiters = new ArrayList<>();
         completed.forEach(promise -> promise.complete(result));
+        onLoaded();
     }
 
     /// A file thread begins to open the log.

@@ -1,22 +1,18 @@
 package io.millrace.replica;
 
-import io.millrace.config.ConfigValues;
-import io.millrace.config.TopicSettings;
 import io.millrace.log.Log;
 import io.millrace.log.SegmentSpan;
 import io.millrace.log.TierableLog;
 import io.millrace.log.config.LogConfig;
-import io.millrace.log.producer.LastDelivery;
-import io.millrace.log.producer.TransactionPosition;
+import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.controller.StoreCommand.RemoteLogChange;
 import io.millrace.metadata.controller.StoreCommand.Replacement;
 import io.millrace.metadata.image.ClusterLevel;
-import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.RemoteLog;
-import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.Promise;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///    the [Log] is the local start.
 /// 2. The local start never passes the remote end of a committed [RemoteLog].
 /// 3. A leader has the same records as the store, or its log begins where the store ends.
-public final class PartitionTiers {
+public final class PartitionTiers extends ReplicaTiers {
 
     /// Segments that have been uploaded go at once, because their space may be needed.
     private static final long MAX_FILE_DELETE_DELAY_MS = 1_000;
@@ -39,65 +35,24 @@ public final class PartitionTiers {
     private final Partition partition;
     private final Log log;
     private final ShardReplication replication;
-    private final boolean mayBeTiered;
+
     private long settledEnd;
 
     PartitionTiers(Partition partition, Log log, ShardReplication replication) {
+        super(partition, replication);
         this.partition = partition;
         this.log = log;
         this.replication = replication;
-        this.mayBeTiered = !TopicNameRules.isInternal(partition.topic())
-                && !partition.topic().equals(TopicNameRules.SCHEMAS);
     }
 
-    /// What the partition has in the store, by the image of this loop.
-    public RemoteLog remote() {
-        return replication.image().remoteLogs().of(partition.id());
+    @Override
+    TopicConfig config() {
+        return partition.config();
     }
 
-    /// Whether the partition has objects in the store, or may get some.
-    public boolean isTiered() {
-        return remote().objects() != null
-                || isEnabled()
-                || replication
-                        .remoteLogs()
-                        .isReplacing(partition.id(), partition.leadership().epoch());
-    }
-
-    /// Whether its records belong in the store. Once it has objects, only the topic's own setting switches that
-    /// off: the default may differ between nodes, and no rule checks it against the topics.
-    public boolean isEnabled() {
-        var reader = replication.remoteReader();
-        return reader != null
-                && !reader.isReadOnly()
-                && mayBeTiered
-                && (settings().isEnabled() || (remote().objects() != null && !isSwitchedOff()))
-                && replication.image().level().includes(ClusterLevel.OBJECT_STORAGE);
-    }
-
-    /// Whether its records are uploaded.
-    public boolean isCopying() {
-        return isEnabled() && !settings().isCopyDisabled();
-    }
-
-    /// Whether the topic itself has `remote.storage.enable=false`.
-    public boolean isSwitchedOff() {
-        var own = ConfigValues.of(replication.image().config(ConfigResource.topic(partition.topic())));
-        return own.isSet(TopicSettings.REMOTE_STORAGE.name()) && !own.get(TopicSettings.REMOTE_STORAGE);
-    }
-
-    /// Internal topics and schemas stay on the disks.
-    public boolean mayBeTiered() {
-        return mayBeTiered;
-    }
-
-    public TopicTiering settings() {
-        return partition.config().tiering();
-    }
-
-    /// The retention and compaction of the topic, which hold for both tiers together.
-    public LogConfig logConfig() {
-        return partition.config().log();
+    @Override
+    long logStart() {
+        return log.startOffset();
     }
 
     /// The settings of the local log.
@@ -109,19 +64,21 @@ public final class PartitionTiers {
         return log.tierableLog();
     }
 
-    /// For a backup.
-    public TransactionPosition transactions() {
-        return log.producers().position(partition.highWatermark(), partition.lastStableOffset());
-    }
-
-    /// The local log has had no transactions before this offset.
-    public long plainEnd() {
-        return Math.min(log.producers().firstTransactionOffset(), partition.highWatermark());
-    }
-
-    /// For a backup; null if none is known.
-    public @Nullable LastDelivery lastDelivery() {
-        return partition.config().hadDelays() ? log.producers().lastDelivery() : null;
+    @Override
+    public BackupState backupState() {
+        var producers = log.producers();
+        var position = producers.position(partition.highWatermark(), partition.lastStableOffset());
+        var transactional = position.hasTransactions()
+                ? producers.activeProducers().stream()
+                        .filter(producer -> producer.coordinatorEpoch() >= 0)
+                        .map(ProducerView::producerId)
+                        .toList()
+                : List.<Long>of();
+        return new BackupState(
+                Math.min(producers.firstTransactionOffset(), partition.highWatermark()),
+                position,
+                transactional,
+                partition.config().hadDelays() ? producers.lastDelivery() : null);
     }
 
     /// No restore from the newest backup, or a later backup, gives up transactions before this offset.
@@ -135,17 +92,6 @@ public final class PartitionTiers {
         boolean mayBeRolledBack =
                 log.producers().hasMarkers() && replication.image().level().includes(ClusterLevel.CONSISTENT_BACKUPS);
         return mayBeRolledBack ? settledEnd : Long.MAX_VALUE;
-    }
-
-    /// The first offset that is not deleted.
-    long startOffset() {
-        var remote = remote();
-        return remote.hasRecords() ? remote.startOffset() : Math.max(remote.startOffset(), log.startOffset());
-    }
-
-    /// The first offset that is read from the local log.
-    public long localStartOffset() {
-        return Math.max(log.startOffset(), remote().firstLocalOffset());
     }
 
     /// Deletes the records before `offset`; those of a tiered partition once the controller has committed that.
@@ -213,7 +159,7 @@ public final class PartitionTiers {
         replication.restart(partition, new FollowerState.Action.SkipTo(remote().endOffset()));
     }
 
-    /// The leader epoch of a local offset; -1 if it is unknown.
+    @Override
     public int epochOf(long offset) {
         return log.epochs().epochOf(offset);
     }

@@ -255,4 +255,9 @@ final class PartitionTransactions {
             refuse(end.producerId(), new Refused(code, "the transaction has ended"));
         }
     }
+
+    /// Whether batches wait for the verification of their transactions.
+    boolean isBusy() {
+        return !verifications.isEmpty();
+    }
 }

@@ -7,6 +7,7 @@ import io.millrace.net.Loop;
 import io.millrace.rpc.BrokerClient;
 import io.millrace.rpc.LeaderEndpoint;
 import io.millrace.rpc.ReplicationStream;
+import io.millrace.rpc.RpcChannel;
 
 /// Access to the controller and the other nodes of the cluster. Any thread.
 public interface Peers {
@@ -54,6 +55,16 @@ public interface Peers {
     /// @param loop the event loop that uses it
     default ReplicationStream replicationStream(int node, Loop loop, ReplicationStream.Listener listener) {
         throw new UnsupportedOperationException("these nodes do not push records");
+    }
+
+    /// Whether all nodes know of dormant replicas. Once true, it stays so.
+    default boolean knowsDormancy() {
+        return false;
+    }
+
+    /// A channel to another node, for requests that are not Kafka's; only if [#knowsDormancy].
+    default RpcChannel channel(int node, Loop loop, String purpose) {
+        throw new UnsupportedOperationException("these nodes have no channels");
     }
 
     /// A client for a node's Kafka API. Connects with the first request.

@@ -213,6 +213,7 @@ final class PushReceiver implements ReplicationStream.Listener {
         if (heartbeatTimer != null) heartbeatTimer.cancel();
         if (stream != null) stream.close();
         stream = null;
+        isBackingOff = false;
         byNumber.clear();
         byFollower.clear();
         changes.clear();

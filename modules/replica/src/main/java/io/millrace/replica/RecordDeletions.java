@@ -108,4 +108,9 @@ public final class RecordDeletions {
     void refuseAll(Errors code) {
         waiters.refuseAll(code);
     }
+
+    /// Whether requests wait.
+    boolean isBusy() {
+        return !waiters.isEmpty();
+    }
 }

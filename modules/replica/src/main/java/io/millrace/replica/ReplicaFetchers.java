@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,10 +84,14 @@ final class ReplicaFetchers {
     }
 
     /// Closes the connections to nodes from which nothing is fetched.
-    void closeIdle() {
-        fetchersByLeader.values().removeIf(fetchers -> {
+    ///
+    /// @param mayWake whether a node may wake a partition, which should not wait for a handshake then
+    void closeIdle(IntPredicate mayWake) {
+        fetchersByLeader.entrySet().removeIf(entry -> {
+            var fetchers = entry.getValue();
             if (!fetchers.pushed.isEmpty() || !fetchers.all.stream().allMatch(ReplicaFetcher::isEmpty)) return false;
             fetchers.pushed.close();
+            if (mayWake.test(entry.getKey())) return false;
             fetchers.all.forEach(ReplicaFetcher::close);
             return true;
         });

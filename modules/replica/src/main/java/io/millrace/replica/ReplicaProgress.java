@@ -119,6 +119,11 @@ final class ReplicaProgress {
         return now.atNs() - goalNs > limits.timeNs() || now.writtenBytes() - goalBytes > limits.bytes();
     }
 
+    /// Whether the follower has yet to reach a goal that was set before this time.
+    boolean hasGoalBefore(long timeNs) {
+        return goalEnd != NO_GOAL && goalNs < timeNs;
+    }
+
     boolean isInSync() {
         return isInSync;
     }

@@ -8,6 +8,7 @@ import io.millrace.metadata.image.PartitionState;
 import io.millrace.replica.AppendResult.Refused;
 import io.millrace.rpc.DurableOffset;
 import io.millrace.rpc.FetchedPartition;
+import io.millrace.rpc.LeaderNotice;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -140,6 +141,31 @@ final class ReplicaRole {
     /// Starts to follow although the log is corrupt: the leader may be able to restore it, or no replica can now.
     void followDespiteCorruption() {
         if (leaderState == null && followerState == null) startEpoch();
+    }
+
+    /// Stops fetching if this log matches that of the dormant leader, and returns whether it does.
+    boolean onLeaderDormant(LeaderNotice.Dormant notice) {
+        var follower = followerState;
+        if (follower == null
+                || partition.hasCorruptRecords()
+                || log.durableEnd() < log.endOffset()
+                || !notice.matches(log.checkpointedStartOffset(), log.endOffset(), lastEpoch())) return false;
+        follower.pause();
+        replication.stopFetching(partition);
+        partition.commitProgress().advance();
+        return true;
+    }
+
+    /// Fetches again if the leader was dormant.
+    void onLeaderAwake() {
+        if (followerState != null && followerState.isPaused()) startEpoch();
+    }
+
+    /// Whether no other replica needs this replica now.
+    boolean isSettled() {
+        return leaderState != null
+                ? leaderState.isSettled(log.startOffset(), log.endOffset(), replication::isUp)
+                : followerState != null && followerState.isPaused();
     }
 
     /// Stops leading or following.

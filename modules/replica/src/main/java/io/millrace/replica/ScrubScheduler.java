@@ -3,6 +3,7 @@ package io.millrace.replica;
 import io.millrace.log.directory.LogDirectory;
 import io.millrace.log.scrub.LogScrubber;
 import io.millrace.log.scrub.LogScrubber.Outcome;
+import io.millrace.logdir.PartitionName;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import java.util.ArrayDeque;
@@ -31,6 +32,12 @@ public final class ScrubScheduler {
     /// Whether partitions are being verified.
     private boolean isRunning;
 
+    /// Whether dormant logs may have something to verify in this pass.
+    private boolean areDormantLogsDue = true;
+
+    /// At the first check, the shards may not know their partitions yet.
+    private boolean hasChecked;
+
     public ScrubScheduler(Shards shards, ShardContext context, LogDirectory directory) {
         this.shards = shards;
         this.firstShard = shards.all().getFirst();
@@ -52,23 +59,40 @@ public final class ScrubScheduler {
         scrubber.setMaxBytesPerSecond(config.bytesPerSecond());
         if (isRunning || !config.isOn()) return;
         isRunning = true;
-        Promise.allOf(shards.all().stream().map(this::due).toList()).thenAccept(this::verifyAll);
+        boolean areAllLoaded = hasChecked && shards.all().stream().allMatch(shard -> shard.unopenedCount() == 0);
+        hasChecked = true;
+        Promise.allOf(shards.all().stream()
+                        .map(shard -> due(shard, areDormantLogsDue))
+                        .toList())
+                .thenAccept(found -> verifyAll(found, areAllLoaded));
     }
 
     private ScrubberConfig config() {
         return ScrubberConfig.from(context.serverValues().apply(firstShard.image()));
     }
 
-    private Promise<List<Due>> due(Shard shard) {
+    private Promise<List<Due>> due(Shard shard, boolean includesDormant) {
         return shards.call(
                 shard,
                 firstShard,
-                target -> Promise.completed(target.partitions().stream()
-                        .filter(this::isInDirectory)
-                        .filter(partition -> partition.maintenance().needsVerification(scrubber))
-                        .map(partition -> new Due(target, partition.id()))
-                        .toList()),
+                target -> Promise.completed((includesDormant ? target.replicas() : target.partitions())
+                        .stream()
+                                .filter(this::isDue)
+                                .map(partition -> new Due(target, partition.id()))
+                                .toList()),
                 List::of);
+    }
+
+    private boolean isDue(Replica replica) {
+        return switch (replica) {
+            case Partition partition ->
+                isInDirectory(partition) && partition.maintenance().needsVerification(scrubber);
+            case DormantReplica dormant ->
+                dormant.log().directory() == directory
+                        && dormant.summary().oldest().isClosed()
+                        && scrubber.isDue(
+                                new PartitionName(dormant.topic(), dormant.id().index()));
+        };
     }
 
     private boolean isInDirectory(Partition partition) {
@@ -76,10 +100,10 @@ public final class ScrubScheduler {
     }
 
     /// @param found the due partitions of each shard; if there are none, the next pass begins
-    private void verifyAll(List<List<Due>> found) {
+    private void verifyAll(List<List<Due>> found, boolean areAllLoaded) {
         var due = new ArrayDeque<Due>();
         found.forEach(due::addAll);
-        if (due.isEmpty()) scrubber.beginPass(config().intervalMs());
+        areDormantLogsDue = !due.isEmpty() || scrubber.beginPass(config().intervalMs()) || !areAllLoaded;
         verifyNext(due);
     }
 
@@ -95,6 +119,12 @@ public final class ScrubScheduler {
     }
 
     private Promise<Outcome> verify(Shard shard, PartitionId id) {
+        return shard.replica(id.topicId(), id.index()) instanceof DormantReplica
+                ? shard.find(id.topicId(), id.index()).flatMap(_ -> verifyIfOpen(shard, id))
+                : verifyIfOpen(shard, id);
+    }
+
+    private Promise<Outcome> verifyIfOpen(Shard shard, PartitionId id) {
         var partition = shard.partitionIfOpen(id.topicId(), id.index());
         return partition == null || !isInDirectory(partition)
                 ? Promise.completed(Outcome.RETRY_LATER)

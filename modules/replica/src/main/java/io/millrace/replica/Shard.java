@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 /// The partitions of this node that belong to one event loop, and the metadata image that this loop works with.
 ///
 /// The image changes between two tasks of the loop, never within one. A partition that the image assigns to this
-/// node is opened on a file thread ([PartitionLifecycle]): on the first request for it, otherwise in the order of
-/// the queue. Until it is open, requests for it wait in its [PartitionSlot].
+/// node is open, or dormant while it has no traffic ([Dormancy]). It is opened on a file thread
+/// ([PartitionLifecycle]), and until then requests for it wait in its [PartitionSlot].
 public final class Shard {
 
     private static final int MAX_FLUSHED_PER_ITERATION = 20;
@@ -39,6 +40,10 @@ public final class Shard {
     private final MovedReplicaDeletion movedReplicas;
     private final PartitionLifecycle lifecycle;
     private final TreeMap<Long, List<Promise<ClusterImage>>> imageWaiters = new TreeMap<>();
+
+    /// The rest of the current round of [#flushIdleLogs].
+    private final ArrayDeque<Partition> unflushed = new ArrayDeque<>();
+
     private ClusterImage image = ClusterImage.EMPTY;
     private @Nullable Shards shards;
 
@@ -70,7 +75,13 @@ public final class Shard {
     /// Begins to move a partition to another log directory of this node, or cancels that if it is the current one.
     ///
     /// @return NONE, or the error code of Kafka's AlterReplicaLogDirs
-    public Errors moveToLogDir(Uuid topic, int index, Path dir) {
+    public Promise<Errors> moveToLogDir(Uuid topic, int index, Path dir) {
+        return replica(topic, index) instanceof DormantReplica
+                ? find(topic, index).map(_ -> startMove(topic, index, dir))
+                : Promise.completed(startMove(topic, index, dir));
+    }
+
+    private Errors startMove(Uuid topic, int index, Path dir) {
         var target = context.logDirectories().find(dir);
         if (target == null)
             return context.logDirectories().unavailable().containsKey(dir)
@@ -125,10 +136,50 @@ public final class Shard {
         return slot == null ? null : slot.partition;
     }
 
+    /// The replica, open or dormant; null if it is neither now. Wakes nothing.
+    public @Nullable Replica replica(Uuid topic, int index) {
+        var slot = localPartitions.find(topic, index);
+        return slot == null ? null : slot.replica();
+    }
+
+    /// Every replica that is open or dormant. For answers to requests; periodic work uses [#partitions].
+    public List<Replica> replicas() {
+        return replicasIn(localPartitions.slots());
+    }
+
+    /// The same of one topic.
+    public List<Replica> replicas(Uuid topic) {
+        return replicasIn(localPartitions.ofTopic(topic));
+    }
+
+    private static List<Replica> replicasIn(List<PartitionSlot> slots) {
+        return slots.stream().flatMap(slot -> Stream.ofNullable(slot.replica())).toList();
+    }
+
+    /// Opens a partition for background work if it is dormant, behind the partitions that clients wait for.
+    public void wakeSoon(PartitionId id) {
+        var slot = localPartitions.find(id);
+        if (slot != null && slot.dormant != null)
+            lifecycle.dormancy().schedule().wakeSoon(slot);
+    }
+
+    /// Opens a partition at once. Returns false if this shard does not have it.
+    boolean wake(PartitionId id) {
+        var slot = localPartitions.find(id);
+        if (slot != null) lifecycle.open(slot);
+        return slot != null;
+    }
+
+    /// Sets the work for which another module needs open logs. Called once, before the loop gets the first image.
+    public void setDuty(WakeSchedule.Duty duty) {
+        lifecycle.dormancy().schedule().setDuty(duty);
+    }
+
     /// Looks up a partition. Completes when it is open, and opens it before those that nothing has requested.
     public Promise<LookupResult> find(Uuid topic, int index) {
         var slot = localPartitions.find(topic, index);
         if (slot == null) return Promise.completed(new LookupResult.Unavailable(lookupError(topic, index)));
+        if (slot.partition != null) slot.partition.usage().onUsed();
         lifecycle.open(slot);
         return slot.whenOpen();
     }
@@ -146,12 +197,12 @@ public final class Shard {
         return found;
     }
 
-    /// Completes when all partitions of these topics on this shard are open, or have failed to open. Does not
-    /// change the order in which partitions are opened.
+    /// Completes when all partitions of these topics on this shard are open or dormant, or have failed to open.
+    /// Does not change the order in which partitions are opened.
     public Promise<Boolean> whenOpen(Collection<Uuid> ids) {
-        var open = new ArrayList<Promise<LookupResult>>();
+        var open = new ArrayList<Promise<Boolean>>();
         for (var id : ids) {
-            for (var slot : localPartitions.ofTopic(id)) open.add(slot.whenOpen());
+            for (var slot : localPartitions.ofTopic(id)) open.add(slot.whenLoaded());
         }
         return Promise.allOf(open).map(_ -> true);
     }
@@ -184,6 +235,7 @@ public final class Shard {
             for (var slot : localPartitions.ofTopic(topic.id())) {
                 if (topic.partitions().get(slot.id.index()).hasLeader()) continue;
                 if (slot.hasFailed()) logs.put(slot.id, LogPosition.UNAVAILABLE);
+                if (slot.dormant != null) logs.put(slot.id, slot.dormant.logPosition());
                 var partition = slot.partition;
                 if (partition == null || partition.isOffline()) continue;
                 if (partition.leadership().isInSyncOrEligible() || partition.durableEnd() >= partition.logEndOffset())
@@ -200,7 +252,11 @@ public final class Shard {
     public void applyImage(ClusterImage newImage) {
         var delta = newImage.deltaSince(image);
         var changedRemoteLogs = newImage.remoteLogs().changedSince(image.remoteLogs());
+        var before = image;
         image = newImage;
+        if (delta.levelChanged()
+                || !delta.configs().isEmpty()
+                || before.clusterId().isEmpty()) lifecycle.dormancy().configure(image);
         delta.deleted().forEach(topic -> lifecycle.deleteTopic(topic.id()));
         delta.created()
                 .forEach(topic -> updatePartitions(
@@ -211,9 +267,12 @@ public final class Shard {
         if (delta.levelChanged()) image.topics().forEach(this::configure);
         else applyConfigs(delta.configs());
         for (var id : changedRemoteLogs) {
-            var partition = partitionIfOpen(id.topicId(), id.index());
-            if (partition != null) partition.tiers().onRemoteLogChanged();
+            var slot = localPartitions.find(id);
+            if (slot == null) continue;
+            if (slot.partition != null) slot.partition.tiers().onRemoteLogChanged();
+            else lifecycle.dormancy().review(slot);
         }
+        lifecycle.dormancy().onImage(before, delta.nodesChanged());
         lifecycle.replication().remoteLogs().onImage();
         lifecycle.openNext();
         while (!imageWaiters.isEmpty() && imageWaiters.firstKey() <= newImage.index()) {
@@ -224,20 +283,29 @@ public final class Shard {
     /// Applies the state of new or changed partitions. There may be thousands of others in the topic, which are not
     /// looked at: an image often changes only one.
     private void updatePartitions(Topic topic, IntStream indexes) {
-        var localTopic = localPartitions.addTopic(topic, context.metrics());
+
         indexes.forEach(index -> {
-            if (shards != null && shards.owner(topic.id(), index) == this) updatePartition(localTopic, topic, index);
+            if (shards != null && shards.owner(topic.id(), index) == this) updatePartition(topic, index);
         });
     }
 
-    private void updatePartition(LocalPartitions.LocalTopic localTopic, Topic topic, int index) {
-        var slot = localTopic.slots[index];
+    private void updatePartition(Topic topic, int index) {
+        var slot = localPartitions.find(topic.id(), index);
         if (!topic.partitions().get(index).replicas().contains(context.nodeId())) {
             if (slot != null) lifecycle.stopReplica(slot);
         } else if (slot == null) {
-            lifecycle.openLater(localTopic.addSlot(new PartitionId(topic.id(), index)));
+            lifecycle.load(
+                    localPartitions.addTopic(topic, context.metrics()).addSlot(new PartitionId(topic.id(), index)));
         } else if (slot.partition != null) {
             slot.partition.role().updateLeadership(PartitionLeadership.of(context, image, topic, index));
+        } else if (slot.dormant != null) {
+            lifecycle
+                    .dormancy()
+                    .update(
+                            slot,
+                            slot.dormant,
+                            PartitionLeadership.of(context, image, topic, index),
+                            slot.dormant.config());
         }
     }
 
@@ -252,7 +320,12 @@ public final class Shard {
                 image.topic(resource.name()).ifPresent(this::configure);
     }
 
-    /// The number of partitions that are not open yet; may be read from any thread.
+    /// The number of dormant replicas; may be read from any thread.
+    public int dormantCount() {
+        return lifecycle.dormancy().dormantCount();
+    }
+
+    /// The number of partitions that are neither open nor dormant yet; may be read from any thread.
     public int unopenedCount() {
         return lifecycle.unopenedCount();
     }
@@ -270,10 +343,12 @@ public final class Shard {
         if (slots.isEmpty()) return;
         var config = context.config(image, topic.name());
         for (var slot : slots) {
+            var leadership = PartitionLeadership.of(context, image, topic, slot.id.index());
+            if (slot.dormant != null) lifecycle.dormancy().update(slot, slot.dormant, leadership, config);
             var partition = slot.partition;
             if (partition == null) continue;
             partition.configure(config);
-            partition.role().updateLeadership(PartitionLeadership.of(context, image, topic, slot.id.index()));
+            partition.role().updateLeadership(leadership);
         }
     }
 
@@ -285,7 +360,12 @@ public final class Shard {
     /// Applies retention to every partition, one step per event loop iteration, so that requests are served in
     /// between.
     public void applyRetention(Runnable whenDone) {
-        applyRetention(new ArrayDeque<>(partitions()), whenDone);
+        lifecycle.dormancy().schedule().checkRetention();
+        applyRetention(partitions(), whenDone);
+    }
+
+    void applyRetention(List<Partition> partitions, Runnable whenDone) {
+        applyRetention(new ArrayDeque<>(partitions), whenDone);
     }
 
     private void applyRetention(ArrayDeque<Partition> remaining, Runnable whenDone) {
@@ -303,11 +383,10 @@ public final class Shard {
     ///
     /// @return whether there may be more
     public boolean flushIdleLogs() {
-        int flushed = 0;
-        for (var partition : partitions()) {
-            if (partition.maintenance().flushIfIdle() && ++flushed == MAX_FLUSHED_PER_ITERATION) return true;
-        }
-        return false;
+        if (unflushed.isEmpty()) unflushed.addAll(partitions());
+        for (int flushed = 0; flushed < MAX_FLUSHED_PER_ITERATION && !unflushed.isEmpty(); )
+            if (unflushed.remove().maintenance().flushIfIdle()) flushed++;
+        return !unflushed.isEmpty();
     }
 
     /// Stops all partitions because this node shuts down.

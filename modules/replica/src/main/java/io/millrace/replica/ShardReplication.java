@@ -48,6 +48,7 @@ final class ShardReplication {
     private final Supplier<ClusterImage> image;
     private final Consumer<Partition> reopener;
     private final IsrUpdater isrUpdater;
+    private final LeaderNotices notices;
     private final RemoteLogUpdater remoteLogs;
     private final BiConsumer<Partition, FollowerState.Action> truncator;
     private final Supplier<Shards> shards;
@@ -87,7 +88,8 @@ final class ShardReplication {
         this.context = context;
         this.image = image;
         this.reopener = reopener;
-        this.isrUpdater = new IsrUpdater(context, loop, image);
+        this.isrUpdater = new IsrUpdater(context, loop, image, this::completeIsr);
+        this.notices = new LeaderNotices(this, context.peers(), isrUpdater);
         this.shards = shards;
         this.remoteLogs = new RemoteLogUpdater(context, loop, image);
         this.truncator = truncator;
@@ -216,6 +218,7 @@ final class ShardReplication {
         replicatedPartitions.add(partition);
         startTicking();
         isrUpdater.onEpochStart(partition);
+        if (partition.isLeader()) notices.sendToAll(partition);
         if (partition.leadership().isUnconfirmed()) isrUpdater.scheduleCheck(partition);
         var follower = partition.role().followerState();
         if (follower == null) return;
@@ -258,7 +261,7 @@ final class ShardReplication {
         unopenedReplicas.add(id, mayPass);
     }
 
-    private void stopFetching(Partition partition) {
+    void stopFetching(Partition partition) {
         var follower = followers.remove(partition);
         if (follower != null) fetchers.remove(follower);
     }
@@ -271,6 +274,23 @@ final class ShardReplication {
     /// The ISR of a led partition may have to change.
     void scheduleIsrCheck(Partition partition) {
         isrUpdater.scheduleCheck(partition);
+    }
+
+    LeaderNotices notices() {
+        return notices;
+    }
+
+    /// Lets a dormant leader confirm its new partition, or ask the followers outside the ISR whether they have its log.
+    void completeIsr(DormantReplica replica) {
+        isrUpdater.forgetOutdated(replica);
+        if (!replica.isLeader()) return;
+        var state = replica.state();
+        if (state.isUnconfirmed()) isrUpdater.request(replica, List.of());
+        for (int node : state.replicas()) if (!state.inSync().contains(node)) notices.send(node, replica.id());
+    }
+
+    private void completeIsr(PartitionId id) {
+        if (shard().replica(id.topicId(), id.index()) instanceof DormantReplica replica) completeIsr(replica);
     }
 
     /// Whether a node is registered and not fenced.
@@ -354,12 +374,18 @@ final class ShardReplication {
         for (var partition : partitions) {
             partition.commitProgress().expireAppends(nowNs);
             if (isCheckpointDue) partition.commitProgress().checkpoint();
-            if (partition.isLeader()) isrUpdater.scheduleCheck(partition);
+            var leader = partition.role().leaderState();
+            if (leader == null) continue;
+            isrUpdater.scheduleCheck(partition);
+            leader.forEachSilentFollower(
+                    partition.log().startOffset(),
+                    runningNs - CHECK_INTERVAL_NS,
+                    node -> notices.send(node, partition.id()));
         }
         // new partitions with one replica that are confirmed now; this was their last check
         replicatedPartitions.removeIf(partition -> partition.leadership().isSingleReplica());
         corruptReplicas.check(partitions, nowNs);
-        fetchers.closeIdle();
+        fetchers.closeIdle(node -> context.peers().knowsDormancy() && isUp(node));
         isTicking = !replicatedPartitions.isEmpty();
         if (isTicking) loop.schedule(CHECK_INTERVAL_NS, this::tick);
     }

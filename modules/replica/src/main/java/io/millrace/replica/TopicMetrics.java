@@ -1,6 +1,7 @@
 package io.millrace.replica;
 
 import io.millrace.model.metrics.Metrics;
+import java.util.function.LongSupplier;
 
 /// The metrics of one topic on this node.
 final class TopicMetrics {
@@ -29,15 +30,15 @@ final class TopicMetrics {
         bytesOut.add(bytes);
     }
 
-    void registerSize(Partition partition) {
+    void registerSize(int partition, LongSupplier sizeBytes) {
         metrics.gauge(
                 LOG_SIZE,
                 "Bytes of the partition on this node's disk.",
-                partition.metrics()::sizeBytes,
+                sizeBytes,
                 "topic",
                 topic,
                 "partition",
-                Integer.toString(partition.id().index()));
+                Integer.toString(partition));
     }
 
     void removeSize(int partition) {

@@ -16,6 +16,8 @@
 /// - Features that take part in appends: [PartitionExtension], which `replica.view` and `queue.delay` implement
 /// - The partitions of one event loop: [Shard], [Shards], [PerShard], [LocalPartitions], [PartitionSlot],
 ///   [PartitionLifecycle], [ShardContext], [ShardReplication], [MovedReplicaDeletion], [DirectoryMoves]
+/// - Partitions without traffic: [Replica], [DormantReplica], [Dormancy], [PartitionUsage], [WakeSchedule],
+///   [LogSearch], [LeaderNotices], [NoticeHandler]
 /// - Leading: [ReplicaRole], [PartitionLeadership], [LeaderState], [ReplicaProgress], [IsrUpdater]
 /// - Following: [FollowerState], [ReplicaFetchers], [ReplicaFetcher], [PushReceiver],
 ///   [CatchUpThrottle], [FetchedBacklog],

@@ -65,7 +65,9 @@ class DirectoryMoveTest {
     }
 
     private void requestMoveTo(Path target) {
-        assertEquals(Errors.NONE, fixture.shard.moveToLogDir(ReplicaFixture.ORDERS, 0, target));
+        assertEquals(
+                Errors.NONE,
+                fixture.shard.moveToLogDir(ReplicaFixture.ORDERS, 0, target).value());
     }
 
     private void step() {
@@ -212,6 +214,9 @@ class DirectoryMoveTest {
     @Test
     void anUnknownDirectoryIsRefused() {
         assertEquals(
-                Errors.LOG_DIR_NOT_FOUND, fixture.shard.moveToLogDir(ReplicaFixture.ORDERS, 0, dir.resolve("third")));
+                Errors.LOG_DIR_NOT_FOUND,
+                fixture.shard
+                        .moveToLogDir(ReplicaFixture.ORDERS, 0, dir.resolve("third"))
+                        .value());
     }
 }

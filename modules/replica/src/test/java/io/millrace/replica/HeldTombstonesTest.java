@@ -79,7 +79,9 @@ class HeldTombstonesTest extends ReplicationTest {
     void aMoveHoldsTheTombstoneAndStartsAnewIfItHasStoodStillUntilThePurge() throws Exception {
         fixture.setServerValue("replica.catchup.bytes.per.second", "1");
         var target = otherLogDir();
-        assertEquals(Errors.NONE, fixture.shard.moveToLogDir(ReplicaFixture.ORDERS, 0, target));
+        assertEquals(
+                Errors.NONE,
+                fixture.shard.moveToLogDir(ReplicaFixture.ORDERS, 0, target).value());
         pass(20);
         assertEquals(1, fixture.shard.futureReplicas().getFirst().offsetLag(), "only the value is copied");
 
@@ -103,7 +105,9 @@ class HeldTombstonesTest extends ReplicationTest {
         long appendedNs = partition().lastAppendNs();
         pass(60_000);
         var target = otherLogDir();
-        assertEquals(Errors.NONE, fixture.shard.moveToLogDir(ReplicaFixture.ORDERS, 0, target));
+        assertEquals(
+                Errors.NONE,
+                fixture.shard.moveToLogDir(ReplicaFixture.ORDERS, 0, target).value());
         for (int i = 0; i < 20; i++) pass(100);
 
         assertEquals(target, partition().logDir());

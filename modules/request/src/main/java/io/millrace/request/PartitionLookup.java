@@ -3,6 +3,7 @@ package io.millrace.request;
 import io.millrace.metadata.image.Topic;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import java.util.Optional;
@@ -32,25 +33,29 @@ public final class PartitionLookup {
             Function<Errors, R> errorResult) {
         if (context.image().view(topic).isPresent())
             return Promise.completed(errorResult.apply(context.countError(Errors.INVALID_TOPIC_EXCEPTION)));
-        return callPartition(context, context.image().topic(topic), index, work, errorResult);
+        return callPartition(context, context.image().topic(topic), index, _ -> Optional.empty(), work, errorResult);
     }
 
     /// The same for work that only reads. The topic may also be a view: then the partition is that of its source.
+    ///
+    /// @param withoutLog gives the result if that needs no log, so that a dormant partition need not wake
     public <R> Promise<R> callReadable(
             RequestContext context,
             String topic,
             int index,
+            Function<Replica, Optional<R>> withoutLog,
             BiFunction<Shard, Partition, Promise<R>> work,
             Function<Errors, R> errorResult) {
         var image = context.image();
         var source = image.view(topic).map(view -> view.source(image)).or(() -> image.topic(topic));
-        return callPartition(context, source, index, work, errorResult);
+        return callPartition(context, source, index, withoutLog, work, errorResult);
     }
 
     private <R> Promise<R> callPartition(
             RequestContext context,
             Optional<Topic> existing,
             int index,
+            Function<Replica, Optional<R>> withoutLog,
             BiFunction<Shard, Partition, Promise<R>> work,
             Function<Errors, R> errorResult) {
         if (existing.isEmpty())
@@ -59,11 +64,16 @@ public final class PartitionLookup {
         return shards.call(
                 shards.owner(id, index),
                 context.shard(),
-                owner -> owner.find(id, index).flatMap(found -> switch (found) {
-                    case Shard.LookupResult.Local(var partition) -> work.apply(owner, partition);
-                    case Shard.LookupResult.Unavailable(var code) ->
-                        Promise.completed(errorResult.apply(context.countError(toNameBasedError(code))));
-                }),
+                owner -> {
+                    var known = Optional.ofNullable(owner.replica(id, index)).flatMap(withoutLog);
+                    if (known.isPresent()) return Promise.completed(known.get());
+                    return owner.find(id, index).flatMap(found -> switch (found) {
+                        case Shard.LookupResult.Local(var partition) ->
+                            partition.usage().keepOpenFor(work.apply(owner, partition));
+                        case Shard.LookupResult.Unavailable(var code) ->
+                            Promise.completed(errorResult.apply(context.countError(toNameBasedError(code))));
+                    });
+                },
                 () -> errorResult.apply(context.countError(Errors.NOT_LEADER_OR_FOLLOWER)));
     }
 

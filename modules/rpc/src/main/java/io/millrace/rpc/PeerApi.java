@@ -42,6 +42,9 @@ public enum PeerApi {
 
     /// How far the logs of a node go, for the partitions without a leader.
     LOG_POSITIONS(20026),
+
+    /// [LeaderNotice]s: a leader wakes its followers, or lets them go dormant.
+    LEADER_NOTICES(20027),
     /// What a node can contribute to a new metadata quorum.
     DESCRIBE_SURVIVOR(20030),
     /// Makes a node leave its metadata quorum for a new one.

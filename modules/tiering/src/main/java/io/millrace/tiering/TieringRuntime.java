@@ -60,6 +60,7 @@ public final class TieringRuntime {
         this.backups = new Backups(first, shards, topics);
         var shared = new ShardTiering.Shared(shards.all().size());
         this.partitions = new PerShard<>(shards, shard -> new ShardTiering(access.of(shard), shared));
+        shards.all().forEach(shard -> shard.setDuty(partitions.of(shard)));
         this.deletedTopics = new DeletedTopics(first);
         shards.setRemoteReaders(
                 new PerShard<>(shards, shard -> partitions.of(shard).reader()));
@@ -105,6 +106,7 @@ public final class TieringRuntime {
                 before.clusterId().isEmpty() && !shard.image().clusterId().isEmpty();
         access.of(shard).time().onCommitted(shard.image().remoteLogs().clock());
         if (isFirstImage) partitions.of(shard).start();
+        partitions.of(shard).onMetadataUpdate(before);
         if (shard != first.shard()) return;
         // a restore takes the store over at its end
         if ((isFirstImage || before.remoteLogs().isRestoring())

@@ -13,6 +13,7 @@ import io.millrace.model.activity.ClientQuery;
 import io.millrace.model.activity.Conditions;
 import io.millrace.model.activity.GroupEvent;
 import io.millrace.model.activity.WriteObstacle;
+import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.Access;
@@ -94,9 +95,9 @@ public final class ConditionListing {
             int needed = MinInSyncReplicas.of(shard.image(), topic, state);
             if (state.inSync().size() < needed)
                 found.add(new WriteObstacle(id.index(), nodeId, WriteObstacle.Kind.TOO_FEW_REPLICAS, "", needed));
-            var partition = shard.partitionIfOpen(id.topicId(), id.index());
+            var partition = shard.replica(id.topicId(), id.index());
             if (partition == null) continue;
-            if (partition.isOffline())
+            if (partition instanceof Partition open && open.isOffline())
                 found.add(new WriteObstacle(id.index(), nodeId, WriteObstacle.Kind.DISK_FAILED, "", 0));
             else if (!partition.takesRecords())
                 found.add(new WriteObstacle(id.index(), nodeId, WriteObstacle.Kind.DISK_FULL, "", 0));

@@ -53,7 +53,7 @@ public final class AlterReplicaLogDirsHandler
         return shards.call(
                 owner,
                 caller,
-                shard -> Promise.completed(shard.moveToLogDir(topic.id(), partition, dir)),
+                shard -> shard.moveToLogDir(topic.id(), partition, dir),
                 () -> Errors.REPLICA_NOT_AVAILABLE);
     }
 

@@ -7,6 +7,7 @@ import io.millrace.model.Promise;
 import io.millrace.model.retention.HeldRecords;
 import io.millrace.queue.delay.DelayedAppends;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.ApiHandler;
@@ -81,14 +82,16 @@ public final class DescribeLogDirsHandler
 
     private static List<PartitionSize> sizes(Shard shard, @Nullable Map<String, Set<Integer>> requested) {
         var sizes = new ArrayList<PartitionSize>();
-        for (var partition : shard.partitions())
+        for (var partition : candidates(shard, requested))
             if (isRequested(partition, requested))
                 sizes.add(size(
                         partition,
                         partition.logDir(),
-                        partition.metrics().sizeBytes(),
+                        partition.sizeBytes(),
                         -1,
-                        partition.deletions().consumed().held(),
+                        partition instanceof Partition open
+                                ? open.deletions().consumed().held()
+                                : Optional.empty(),
                         copies(shard.image(), partition)));
         for (var copy : shard.futureReplicas())
             if (isRequested(copy.partition(), requested))
@@ -102,8 +105,16 @@ public final class DescribeLogDirsHandler
         return sizes;
     }
 
+    private static List<Replica> candidates(Shard shard, @Nullable Map<String, Set<Integer>> requested) {
+        if (requested == null) return shard.replicas();
+        return requested.keySet().stream()
+                .flatMap(name -> shard.image().topic(name).stream())
+                .flatMap(topic -> shard.replicas(topic.id()).stream())
+                .toList();
+    }
+
     private static PartitionSize size(
-            Partition partition,
+            Replica partition,
             Path logDir,
             long bytes,
             long offsetLag,
@@ -113,14 +124,14 @@ public final class DescribeLogDirsHandler
     }
 
     /// Only the leader reports them, so that they count once.
-    private static List<Copies> copies(ClusterImage image, Partition partition) {
+    private static List<Copies> copies(ClusterImage image, Replica partition) {
         if (!partition.isLeader()) return List.of();
         var copies = new ArrayList<Copies>();
         var sources =
                 image.provenance().deadLetterSources(partition.id().topicId()).chargedTopics();
-        if (!sources.isEmpty())
-            copies.add(new Copies(sources, partition.metrics().sizeBytes()));
-        DelayedAppends.waitingBytes(partition)
+        if (!sources.isEmpty()) copies.add(new Copies(sources, partition.sizeBytes()));
+        if (!(partition instanceof Partition open)) return copies;
+        DelayedAppends.waitingBytes(open)
                 .forEach((id, bytes) -> image.topic(id)
                         .ifPresent(topic -> copies.add(new Copies(DiskQuota.chargedTopics(image, topic), bytes))));
         return copies;
@@ -141,7 +152,7 @@ public final class DescribeLogDirsHandler
         return requested;
     }
 
-    private static boolean isRequested(Partition partition, @Nullable Map<String, Set<Integer>> requested) {
+    private static boolean isRequested(Replica partition, @Nullable Map<String, Set<Integer>> requested) {
         return requested == null
                 || requested
                         .getOrDefault(partition.topic(), Set.of())

@@ -119,7 +119,8 @@ final class FollowerFetchHandler {
                                 new EpochEndOffset().setEpoch(common.epoch()).setEndOffset(common.endOffset()));
             case ReadResult.Refused(var code, long highWatermark, long start, var producers) -> {
                 if (producers != null) ProducerSnapshotField.add(response, producers);
-                yield response.setErrorCode(context.countError(code).code())
+                if (code != FollowerPartition.DORMANT.code()) context.countError(code);
+                yield response.setErrorCode(code.code())
                         .setHighWatermark(highWatermark)
                         .setLogStartOffset(start);
             }

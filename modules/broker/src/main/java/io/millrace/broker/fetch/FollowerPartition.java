@@ -2,6 +2,7 @@ package io.millrace.broker.fetch;
 
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
@@ -26,6 +27,9 @@ final class FollowerPartition {
     /// How many times one read loads data from the disk. The log may change meanwhile, so that the data is of no
     /// use; after that many attempts the follower has to fetch again.
     private static final int MAX_LOOKUPS = 4;
+
+    /// The follower gets a notice next, which tells it to pause or to fetch again. This counts as no error.
+    static final ReadResult.Refused DORMANT = new ReadResult.Refused(Errors.REPLICA_NOT_AVAILABLE, -1, -1);
 
     private final PartitionId id;
     private final Shard owner;
@@ -132,6 +136,11 @@ final class FollowerPartition {
         int limit = Math.min(requested.partitionMaxBytes(), maxBytes);
         var open = owner.partitionIfOpen(id.topicId(), id.index());
         if (open != null) return read(open, readContext, coldReads, limit, atLeastOneBatch, 0);
+        if (owner.replica(id.topicId(), id.index()) instanceof DormantReplica dormant) {
+            lastRead = null;
+            dormant.onFollowerFetch(node);
+            return Promise.completed(DORMANT);
+        }
         return owner.find(id.topicId(), id.index(), OPENING_WAIT_NS).flatMap(found -> switch (found) {
             case Shard.LookupResult.Local(var partition) ->
                 read(partition, readContext, coldReads, limit, atLeastOneBatch, 0);

@@ -2,7 +2,9 @@ package io.millrace.broker.fetch;
 
 import io.millrace.model.Promise;
 import io.millrace.model.record.RecordReader;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.TimeResult;
 import io.millrace.request.ApiHandler;
@@ -14,6 +16,7 @@ import io.millrace.request.TimeSearch;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -60,7 +63,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
         }
 
         /// The end of the partition as the client sees it.
-        long end(Partition partition) {
+        long end(Replica partition) {
             return isReadCommitted ? partition.lastStableOffset() : partition.highWatermark();
         }
     }
@@ -119,35 +122,47 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                 context,
                 topic,
                 index,
-                (owner, partition) -> response(context, owner, partition, requested),
+                replica -> knownResponse(context, replica, requested),
+                (owner, partition) -> knownResponse(context, partition, requested)
+                        .map(Promise::completed)
+                        .orElseGet(() -> search(context, owner, partition, requested)),
                 code -> errorResponse(index, code));
     }
 
-    /// Runs on the partition's loop.
-    private Promise<ListOffsetsPartitionResponse> response(
-            RequestContext context, Shard owner, Partition partition, PartitionRequest requested) {
+    /// The response if no record has to be read for it. Runs on the partition's loop.
+    private static Optional<ListOffsetsPartitionResponse> knownResponse(
+            RequestContext context, Replica partition, PartitionRequest requested) {
         int index = requested.index();
         var error = partition.checkLeaderEpoch(requested.partition().currentLeaderEpoch());
-        if (error != Errors.NONE) return Promise.completed(errorResponse(context, index, error));
+        if (error != Errors.NONE) return Optional.of(errorResponse(context, index, error));
 
         long time = requested.partition().timestamp();
         boolean isKnown = partition.hasAllCommittedRecords()
                 || partition.servesWithoutQuorum()
                 || time == EARLIEST
                 || time == EARLIEST_LOCAL;
-        if (!isKnown) return Promise.completed(errorResponse(context, index, offsetNotAvailable(context)));
+        if (!isKnown) return Optional.of(errorResponse(context, index, offsetNotAvailable(context)));
         if (time == LATEST) {
             int epoch = partition.state().leaderEpoch();
-            return Promise.completed(
+            return Optional.of(
                     offsetResponse(partition, index, requested.end(partition)).setLeaderEpoch(epoch));
         }
-        if (time == EARLIEST) return Promise.completed(offsetResponse(partition, index, partition.logStartOffset()));
+        if (time == EARLIEST) return Optional.of(offsetResponse(partition, index, partition.logStartOffset()));
         if (time == EARLIEST_LOCAL)
-            return Promise.completed(
+            return Optional.of(
                     offsetResponse(partition, index, partition.tiers().localStartOffset()));
-        if (time == LATEST_TIERED) return Promise.completed(latestTiered(partition, index));
-        if (time == EARLIEST_PENDING_UPLOAD) return Promise.completed(earliestPendingUpload(partition, index));
-        if (!isTimeLookup(time)) return Promise.completed(errorResponse(context, index, Errors.UNSUPPORTED_VERSION));
+        if (time == LATEST_TIERED) return Optional.of(latestTiered(partition, index));
+        if (time == EARLIEST_PENDING_UPLOAD) return Optional.of(earliestPendingUpload(partition, index));
+        if (!isTimeLookup(time)) return Optional.of(errorResponse(context, index, Errors.UNSUPPORTED_VERSION));
+        return partition instanceof DormantReplica && partition.logEndOffset() == 0
+                ? Optional.of(emptyResponse(index))
+                : Optional.empty();
+    }
+
+    private Promise<ListOffsetsPartitionResponse> search(
+            RequestContext context, Shard owner, Partition partition, PartitionRequest requested) {
+        int index = requested.index();
+        long time = requested.partition().timestamp();
         var search = new TimeSearch(owner, partition, coldReads, reader, requested.end(partition));
         return (time == MAX_TIMESTAMP ? search.maxTimestamp() : search.firstAtOrAfter(time))
                 .map(result -> switch (result) {
@@ -163,7 +178,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     }
 
     /// The last offset in the object store (KIP-1005).
-    private static ListOffsetsPartitionResponse latestTiered(Partition partition, int index) {
+    private static ListOffsetsPartitionResponse latestTiered(Replica partition, int index) {
         var objects = partition.tiers().remote().objects();
         return objects == null
                 ? emptyResponse(index)
@@ -171,7 +186,7 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     }
 
     /// The first offset that is still to be uploaded (KIP-1023).
-    private static ListOffsetsPartitionResponse earliestPendingUpload(Partition partition, int index) {
+    private static ListOffsetsPartitionResponse earliestPendingUpload(Replica partition, int index) {
         if (!partition.tiers().isTiered()) return emptyResponse(index);
         return offsetResponse(
                 partition, index, Math.max(partition.tiers().remote().endOffset(), partition.logStartOffset()));
@@ -187,10 +202,10 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
                 : Errors.OFFSET_NOT_AVAILABLE;
     }
 
-    private static ListOffsetsPartitionResponse offsetResponse(Partition partition, int index, long offset) {
+    private static ListOffsetsPartitionResponse offsetResponse(Replica partition, int index, long offset) {
         int epoch = offset == partition.highWatermark()
                 ? partition.state().leaderEpoch()
-                : partition.offsetSearch().epochs().epochOf(offset);
+                : partition.tiers().epochOf(offset);
         return new ListOffsetsPartitionResponse()
                 .setPartitionIndex(index)
                 .setTimestamp(-1)

@@ -1,7 +1,7 @@
 package io.millrace.broker.fetch;
 
 import io.millrace.metadata.image.ClusterImage;
-import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
 import io.millrace.request.ClientEndpoint;
 import io.millrace.request.RequestContext;
 
@@ -24,7 +24,7 @@ final class NearestReplica {
     /// requested offset, or it would send the consumer back to the leader.
     ///
     /// @param offset the offset from which the consumer reads
-    int find(Partition partition, long offset) {
+    int find(Replica partition, long offset) {
         var state = partition.state();
         var image = context.image();
         if (rack.isEmpty() || !state.hasLeader() || rack.equals(rackOf(image, state.leader()))) return NONE;

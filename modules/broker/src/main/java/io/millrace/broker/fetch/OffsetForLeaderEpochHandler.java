@@ -1,12 +1,15 @@
 package io.millrace.broker.fetch;
 
+import io.millrace.log.EpochEnd;
 import io.millrace.model.Promise;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.request.ApiHandler;
 import io.millrace.request.PartitionLookup;
 import io.millrace.request.RequestContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
@@ -54,6 +57,9 @@ public final class OffsetForLeaderEpochHandler
                 context,
                 topic,
                 index,
+                replica -> replica instanceof DormantReplica dormant
+                        ? knownResponse(context, dormant, requested)
+                        : Optional.empty(),
                 (_, partition) -> response(context, partition, requested),
                 code -> errorResponse(index, code));
     }
@@ -66,10 +72,23 @@ public final class OffsetForLeaderEpochHandler
         return partition
                 .offsetSearch()
                 .findEndOfEpoch(requested.leaderEpoch())
-                .map(end -> new EpochEndOffset()
-                        .setPartition(requested.partition())
-                        .setLeaderEpoch(end.epoch())
-                        .setEndOffset(end.endOffset()));
+                .map(end -> endResponse(requested.partition(), end));
+    }
+
+    /// After a change of the leader, the consumers of all partitions ask. Those that have read everything wake none.
+    private static Optional<EpochEndOffset> knownResponse(
+            RequestContext context, DormantReplica replica, OffsetForLeaderPartition requested) {
+        var error = replica.checkLeaderEpoch(requested.currentLeaderEpoch());
+        if (error != Errors.NONE) return Optional.of(errorResponse(requested.partition(), context.countError(error)));
+        return Optional.ofNullable(replica.endOfEpoch(requested.leaderEpoch()))
+                .map(end -> endResponse(requested.partition(), end));
+    }
+
+    private static EpochEndOffset endResponse(int index, EpochEnd end) {
+        return new EpochEndOffset()
+                .setPartition(index)
+                .setLeaderEpoch(end.epoch())
+                .setEndOffset(end.endOffset());
     }
 
     private static EpochEndOffset errorResponse(int index, Errors code) {

@@ -3,10 +3,12 @@ package io.millrace.broker.fetch;
 import io.millrace.broker.fetch.FetchSession.Position;
 import io.millrace.broker.fetch.WaitingFetch.Outcome;
 import io.millrace.model.Promise;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.LoadOutcome;
 import io.millrace.replica.Partition;
 import io.millrace.replica.ReadContext;
 import io.millrace.replica.ReadResult;
+import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.view.FilteredRead;
 import io.millrace.replica.view.PartitionViews;
@@ -77,9 +79,10 @@ final class PartitionFetch {
     private boolean isWithoutQuorum;
 
     private @Nullable Partition lastRead;
+    private boolean wasFound;
 
     /// The partition with which the listener is registered. Only used on the owner's loop.
-    private @Nullable Partition listeningTo;
+    private @Nullable Replica listeningTo;
 
     /// Whether the last read has left the listener registered. It may have been notified since.
     private boolean mayListen;
@@ -100,9 +103,12 @@ final class PartitionFetch {
         this.readContext = readContext;
         this.nearestReplica = nearestReplica;
         this.listener = () -> {
-            var partition = listeningTo;
+            var replica = listeningTo;
             listeningTo = null;
-            if (view != null && partition != null && view.hasNothingNew(partition)) listenTo(partition);
+            if (view != null
+                    && replica instanceof Partition partition
+                    && !partition.isOffline()
+                    && view.hasNothingNew(partition)) listenTo(partition);
             else listener.accept(this);
         };
     }
@@ -177,7 +183,7 @@ final class PartitionFetch {
 
     /// Whether the topic or the partition did not exist when the fetch began.
     boolean isUnknown() {
-        if (lastRead != null || !(result instanceof ReadResult.Refused refused)) return false;
+        if (wasFound || !(result instanceof ReadResult.Refused refused)) return false;
         return refused.code() == Errors.UNKNOWN_TOPIC_ID || refused.code() == Errors.UNKNOWN_TOPIC_OR_PARTITION;
     }
 
@@ -201,10 +207,28 @@ final class PartitionFetch {
     /// Reads the partition, and waits up to `waitNs` while it is being opened. Must be called on the owner's loop.
     Promise<Boolean> readWhenOpen(ReadOptions options, long waitNs) {
         if (view != null) view.start();
+        var replica = owner.replica(topicId, position.key().partition());
+        if (replica instanceof Partition partition) return read(partition, options, 0);
+        if (replica instanceof DormantReplica dormant && readAtEnd(dormant, options)) return Promise.completed(true);
         return owner.find(topicId, position.key().partition(), waitNs).flatMap(found -> switch (found) {
             case Shard.LookupResult.Local(var partition) -> read(partition, options, 0);
             case Shard.LookupResult.Unavailable(var code) -> setError(code);
         });
+    }
+
+    /// Serves a consumer that has read everything, without waking the replica. Returns false if it needs the log.
+    private boolean readAtEnd(DormantReplica replica, ReadOptions options) {
+        var done = replica.read(readContext, requested.fetchOffset());
+        if (done == null) return false;
+        removeListener();
+        clearResult();
+        result = done;
+        wasFound = true;
+        preferredReadReplica =
+                replica.isLeader() ? nearestReplica.find(replica, requested.fetchOffset()) : NearestReplica.NONE;
+        isWithoutQuorum = replica.servesWithoutQuorum();
+        if (!isRefused() && options.mayWait()) listenTo(replica);
+        return true;
     }
 
     /// @param lookups how many times data was loaded from the disk for this read already
@@ -213,6 +237,7 @@ final class PartitionFetch {
         clearResult();
         if (view != null) view.records().resume();
         lastRead = partition;
+        wasFound = true;
         preferredReadReplica =
                 partition.isLeader() ? nearestReplica.find(partition, requested.fetchOffset()) : NearestReplica.NONE;
         int limit = hasPreferredReplica() ? 0 : Math.min(requested.partitionMaxBytes(), options.maxBytes());
@@ -306,7 +331,7 @@ final class PartitionFetch {
                 && (refused.code() == Errors.CORRUPT_MESSAGE || refused.code() == Errors.KAFKA_STORAGE_ERROR);
     }
 
-    private void listenTo(Partition partition) {
+    private void listenTo(Replica partition) {
         listeningTo = partition;
         mayListen = true;
         partition.addListener(listener);
@@ -318,17 +343,23 @@ final class PartitionFetch {
             load.release();
             return postpone(partition, options);
         }
-        return options.coldReads().load(owner, partition, load).flatMap(outcome -> switch (outcome) {
-            case LoadOutcome.Later() -> postpone(partition, options);
-            case LoadOutcome.Failed(var refusal) -> {
-                setResult(partition, refusal, options);
-                yield Promise.completed(true);
-            }
-            case LoadOutcome.Loaded() -> {
-                var current = owner.partitionIfOpen(topicId, position.key().partition());
-                yield current == null ? setError(Errors.NOT_LEADER_OR_FOLLOWER) : read(current, options, lookups + 1);
-            }
-        });
+        return partition
+                .usage()
+                .keepOpenFor(options.coldReads().load(owner, partition, load))
+                .flatMap(outcome -> switch (outcome) {
+                    case LoadOutcome.Later() -> postpone(partition, options);
+                    case LoadOutcome.Failed(var refusal) -> {
+                        setResult(partition, refusal, options);
+                        yield Promise.completed(true);
+                    }
+                    case LoadOutcome.Loaded() -> {
+                        var current =
+                                owner.partitionIfOpen(topicId, position.key().partition());
+                        yield current == null
+                                ? setError(Errors.NOT_LEADER_OR_FOLLOWER)
+                                : read(current, options, lookups + 1);
+                    }
+                });
     }
 
     /// Completes the read without records; it is retried soon.

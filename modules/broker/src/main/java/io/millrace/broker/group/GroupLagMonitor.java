@@ -255,14 +255,14 @@ final class GroupLagMonitor {
     }
 
     private static Measurement measureLag(Shard owner, PartitionLag lag) {
-        var partition = owner.partitionIfOpen(lag.topicId(), lag.partition());
+        var partition = owner.replica(lag.topicId(), lag.partition());
         if (partition == null) return Measurement.NO_LAG;
         return lag.measure(partition.logStartOffset(), partition.highWatermark());
     }
 
     private void updateTimestamps() {
         var requested = awaitingTimestamp.stream().limit(MAX_LOOKUPS_PER_ROUND).toList();
-        queryOwners(requested, this::lookUpTimestamps).thenAccept(times -> {
+        queryOwners(requested, this::wakeAndLookUp).thenAccept(times -> {
             times.forEach((lag, timeMs) -> {
                 if (timeMs == POSTPONED) return;
                 awaitingTimestamp.remove(lag);
@@ -273,6 +273,14 @@ final class GroupLagMonitor {
             exported().forEach(lag -> lag.updateSeconds(nowMs));
             isRoundRunning = false;
         });
+    }
+
+    /// A dormant partition wakes once for each offset at which a group stays behind.
+    private Promise<List<Long>> wakeAndLookUp(Shard owner, List<PartitionLag> requested) {
+        var opened = requested.stream()
+                .map(lag -> owner.find(lag.topicId(), lag.partition()))
+                .toList();
+        return Promise.allOf(opened).flatMap(_ -> lookUpTimestamps(owner, requested));
     }
 
     /// Runs on the loop of the partitions. Returns an empty list if the queue of the file threads is full.

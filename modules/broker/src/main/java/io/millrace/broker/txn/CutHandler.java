@@ -1,13 +1,13 @@
 package io.millrace.broker.txn;
 
 import io.millrace.broker.group.GroupCoordinator;
-import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.image.FieldReader;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.OffsetRange;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.ApiHandler;
@@ -65,10 +65,12 @@ public final class CutHandler implements ApiHandler<ListTransactionsRequestData,
     private CutSample sample(Shard shard, CutRequest.Sample request) {
         var partitions = new LinkedHashMap<PartitionId, CutSample.OfPartition>();
         var delayLogs = new TreeMap<Integer, OffsetRange>();
-        for (var partition : shard.partitions()) {
-            if (partition.isOffline() || !partition.hasAllCommittedRecords()) continue;
-            partition.tiers().onSettled(request.settledEnds().getOrDefault(partition.id(), 0L));
-            partition.deletions().input().onSettled(request.settledStarts().getOrDefault(partition.id(), 0L));
+        for (var partition : shard.replicas()) {
+            if (!partition.hasAllCommittedRecords()) continue;
+            if (partition instanceof Partition open) {
+                open.tiers().onSettled(request.settledEnds().getOrDefault(partition.id(), 0L));
+                open.deletions().input().onSettled(request.settledStarts().getOrDefault(partition.id(), 0L));
+            }
             if (partition.tiers().mayBeTiered()) partitions.put(partition.id(), sample(partition));
             else if (partition.topic().equals(TopicNameRules.DELAYED_RECORDS))
                 delayLogs.put(
@@ -83,16 +85,9 @@ public final class CutHandler implements ApiHandler<ListTransactionsRequestData,
         return new CutSample(partitions, delayLogs, List.copyOf(coordinators.keySet()), committers);
     }
 
-    private static CutSample.OfPartition sample(Partition partition) {
-        var tiers = partition.tiers();
-        var position = tiers.transactions();
-        var producers = position.hasTransactions()
-                ? partition.producers().stream()
-                        .filter(producer -> producer.coordinatorEpoch() >= 0)
-                        .map(ProducerView::producerId)
-                        .toList()
-                : List.<Long>of();
+    private static CutSample.OfPartition sample(Replica replica) {
+        var state = replica.tiers().backupState();
         return new CutSample.OfPartition(
-                tiers.isCopying(), tiers.plainEnd(), position, producers, tiers.lastDelivery());
+                replica.tiers().isCopying(), state.plainEnd(), state.position(), state.producers(), state.delivery());
     }
 }

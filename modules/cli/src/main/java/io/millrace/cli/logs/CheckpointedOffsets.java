@@ -2,8 +2,13 @@ package io.millrace.cli.logs;
 
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.zip.CRC32C;
 
 /// Reads a partition's offsets from the checkpoint files in the broker's data directory.
 final class CheckpointedOffsets {
@@ -11,6 +16,12 @@ final class CheckpointedOffsets {
     private static final String START_OFFSETS_FILE = "log-start-offset-checkpoint";
     private static final String DURABLE_OFFSETS_FILE = "durable-offset-checkpoint";
     private static final String RECOVERY_POINTS_FILE = "recovery-point-offset-checkpoint";
+
+    private static final String DORMANT_OFFSETS_FILE = "dormant-offset-checkpoint";
+
+    /// Which field of a line in [#DORMANT_OFFSETS_FILE] stands for each of the other files.
+    private static final Map<String, Integer> DORMANT_FIELDS =
+            Map.of(START_OFFSETS_FILE, 2, DURABLE_OFFSETS_FILE, 3, RECOVERY_POINTS_FILE, 5);
 
     private CheckpointedOffsets() {}
 
@@ -38,6 +49,27 @@ final class CheckpointedOffsets {
         } catch (NoSuchFileException | CharacterCodingException | IllegalArgumentException _) {
             // Treated as missing, as the broker does.
         }
-        return 0;
+        return readDormant(data.resolve(DORMANT_OFFSETS_FILE), name, Objects.requireNonNull(DORMANT_FIELDS.get(file)));
+    }
+
+    /// The last intact line of a partition counts. If it has no offsets, the partition was deleted.
+    private static long readDormant(Path file, String name, int field) throws IOException {
+        if (Files.notExists(file)) return 0;
+        var prefix = name.replaceFirst("-(\\d+)$", " $1 ");
+        try (var lines = Files.lines(file, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.startsWith(prefix) && isIntact(line))
+                    .reduce((_, later) -> later)
+                    .map(line -> line.split(" ", -1))
+                    .filter(fields -> fields.length > field + 1)
+                    .map(fields -> Math.max(0, Long.parseLong(fields[field])))
+                    .orElse(0L);
+        }
+    }
+
+    private static boolean isIntact(String line) {
+        int end = line.lastIndexOf(' ');
+        var checksum = new CRC32C();
+        checksum.update(line.getBytes(StandardCharsets.ISO_8859_1), 0, end);
+        return line.substring(end + 1).equals(Long.toHexString(checksum.getValue()));
     }
 }

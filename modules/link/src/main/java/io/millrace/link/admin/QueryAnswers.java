@@ -63,7 +63,7 @@ public final class QueryAnswers {
                         shard,
                         cluster.shard(),
                         _ -> LocalCluster.whenApplied(shard, index)
-                                .map(_ -> mirrors.of(shard).report(topics)),
+                                .flatMap(_ -> mirrors.of(shard).report(topics)),
                         List::of))
                 .toList();
         return Promise.allOf(reports)

@@ -9,9 +9,11 @@ import io.millrace.log.producer.ProducerView;
 import io.millrace.metadata.image.Link;
 import io.millrace.metadata.image.MirrorPartition.Fork;
 import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
 import io.millrace.model.link.MirrorState;
 import io.millrace.net.Loop;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import io.millrace.request.ConcurrencyLimiter;
 import java.util.HashSet;
@@ -20,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Has no timer while there is no such work.
 public final class ShardMirrors {
 
+    private static final long KEEP_OPEN_NS = TimeUnit.SECONDS.toNanos(30);
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /// Partitions that read their saved or delayed records at a time, each with megabytes; further partitions
@@ -166,13 +170,25 @@ public final class ShardMirrors {
         return fetchers.get(link.id());
     }
 
-    /// The open replicas of these topics on this loop, which need not be mirrors.
-    public List<ReplicaReport> report(List<Uuid> topics) {
-        var wanted = new HashSet<>(topics);
-        return cluster.shard().partitions().stream()
-                .filter(partition -> wanted.contains(partition.topicId()) && !partition.isOffline())
-                .map(this::report)
+    /// The replicas of these topics on this loop, which need not be mirrors. Wakes the dormant replicas.
+    public Promise<List<ReplicaReport>> report(List<Uuid> topics) {
+        var shard = cluster.shard();
+        var reports = topics.stream()
+                .distinct()
+                .flatMap(topic -> shard.replicas(topic).stream())
+                .map(replica -> shard.find(replica.id().topicId(), replica.id().index())
+                        .map(found -> found instanceof Shard.LookupResult.Local(var partition) && !partition.isOffline()
+                                ? Optional.of(report(keptOpen(partition)))
+                                : Optional.<ReplicaReport>empty()))
                 .toList();
+        return Promise.allOf(reports)
+                .map(all -> all.stream().flatMap(Optional::stream).toList());
+    }
+
+    /// A leader that has just woken is not settled yet, so it stays open for the next question.
+    private Partition keptOpen(Partition partition) {
+        partition.usage().keepOpenForNs(KEEP_OPEN_NS);
+        return partition;
     }
 
     private ReplicaReport report(Partition partition) {

@@ -48,6 +48,16 @@ public final class DeleteHorizons {
         return nowMs() >= purgeDueMs;
     }
 
+    /// The time until [#isPurgeDue].
+    public long purgeDueInMs() {
+        return purgeDueMs - nowMs();
+    }
+
+    /// Whether there are horizons that only this object can translate.
+    public boolean hasCopied() {
+        return !copied.equals(CopiedHorizons.NONE);
+    }
+
     /// Writes the result of a compaction to the file, on the compaction's file thread.
     public void save(long cleanedEnd, long dueMs) throws IOException {
         var file = partitionDir.file(LogFileNames.DELETE_HORIZON_CHECKPOINT);

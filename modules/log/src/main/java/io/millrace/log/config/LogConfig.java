@@ -4,6 +4,7 @@ import io.millrace.config.ConfigValues;
 import io.millrace.config.ServerSettings;
 import io.millrace.config.TopicSettings;
 import io.millrace.logdir.Durability;
+import java.util.Objects;
 
 /// The settings of one log. When a setting changes, the log gets a new `LogConfig` (`Log.configure`).
 ///
@@ -80,5 +81,17 @@ public record LogConfig(
                 flushMs,
                 producerExpiryMs,
                 compaction);
+    }
+
+    /// A hash of what decides when a log is compacted. It is the same in every process.
+    public int compactionHash(boolean isTiered) {
+        if (!compaction.isEnabled()) return 0;
+        return Objects.hash(
+                isTiered,
+                segmentMs,
+                compaction.minDirtyRatio(),
+                compaction.minLagMs(),
+                compaction.maxLagMs(),
+                compaction.deleteRetentionMs());
     }
 }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class LogDeletion {
 
     private static final String NOT_RENAMED = "the directory of the deleted partition {} could not be renamed";
-    private static final long DEFAULT_DELAY_MS = 60_000;
+    static final long DEFAULT_DELAY_MS = 60_000;
 
     /// So many partitions share the syncs that a deletion needs.
     private static final int MAX_RENAMED_TOGETHER = 100;
@@ -44,12 +44,14 @@ final class LogDeletion {
 
     /// A deleted partition.
     ///
-    /// @param log null if it was not open
+    /// @param log     null if it was not open
+    /// @param delayMs for how long its files are kept under another name
     private record Deletion(
             Claim claim,
             PartitionName name,
             Uuid topicId,
-            @Nullable Log log) {}
+            @Nullable Log log,
+            long delayMs) {}
 
     private final LogDirContext logDir;
     private final LogRegistry registry;
@@ -83,29 +85,29 @@ final class LogDeletion {
     }
 
     /// See [LogDirectory#delete].
-    void delete(PartitionName name, Uuid topicId) {
+    void delete(PartitionName name, Uuid topicId, long delayMs) {
         var claim = registry.find(name, topicId);
         if (claim == null) {
-            deleteUnopened(name, topicId);
+            deleteUnopened(name, topicId, delayMs);
             return;
         }
         if (claim.isDeleted()) return;
         var log = claim.markDeleted();
         log.lifecycle().closeWithoutFlush();
-        removeLater(claim, name, topicId, log);
+        removeLater(new Deletion(claim, name, topicId, log, log.config().fileDeleteDelayMs()));
     }
 
     /// See [LogDirectory#deleteUnopened].
-    void deleteUnopened(PartitionName name, Uuid topicId) {
+    void deleteUnopened(PartitionName name, Uuid topicId, long delayMs) {
         registry.claim(name, topicId, claimed -> {
             // until its directory is renamed, opening a partition of this name waits
             claimed.markDeletedUnopened();
-            removeLater(claimed, name, topicId, null);
+            removeLater(new Deletion(claimed, name, topicId, null, delayMs));
         });
     }
 
-    private void removeLater(Claim claim, PartitionName name, Uuid topicId, @Nullable Log log) {
-        var deletion = new Deletion(claim, name, topicId, log);
+    private void removeLater(Deletion deletion) {
+        var name = deletion.name();
         synchronized (queue) {
             queue.add(deletion);
         }
@@ -116,7 +118,7 @@ final class LogDeletion {
                 if (!queue.remove(deletion)) return;
             }
             LOG.warn("the directory of the deleted partition {} is removed after a restart: {}", name, e.getMessage());
-            registry.release(name, claim);
+            registry.release(name, deletion.claim());
         }
     }
 
@@ -135,6 +137,10 @@ final class LogDeletion {
             // the logs are closed, so no later step uses their files
             cleaner.awaitStep();
             scrubber.awaitStep();
+            logOpener.deleteFromWal(deletions.stream()
+                    .filter(deletion -> deletion.log() == null)
+                    .map(deletion -> new WalPartition(deletion.topicId(), deletion.name()))
+                    .toList());
             var stored = new ArrayList<Deletion>();
             for (var deletion : deletions) if (prepare(deletion)) stored.add(deletion);
             if (stored.isEmpty()) return;
@@ -165,13 +171,13 @@ final class LogDeletion {
         var path = logDir.path().resolve(name.directoryName());
         try {
             if (deletion.log() != null) deletion.log().lifecycle().onPartitionDeleted();
-            else logOpener.deleteFromWal(new WalPartition(deletion.topicId(), name));
+
             PostponedReplay.discard(logDir, deletion.topicId(), name);
             boolean isStored = logDir.disk().isDirectory(path)
                     && PartitionMetadataFile.read(logDir.disk(), path).equals(Optional.of(deletion.topicId()));
             if (!isStored) return false;
             cleaner.clearUncleanable(path);
-            scrubber.onLogDeleted(name);
+            scrubber.forget(name);
             return true;
         } catch (TransientDiskException e) {
             throw e;
@@ -199,7 +205,7 @@ final class LogDeletion {
     private void rename(Deletion deletion, boolean areCheckpointsWritten) {
         var name = deletion.name();
         var log = deletion.log();
-        long delayMs = log == null ? DEFAULT_DELAY_MS : log.config().fileDeleteDelayMs();
+        long delayMs = deletion.delayMs();
         var id = hex(idSupplier.get());
         var renamed = logDir.path().resolve(name.renamedDirectoryName(id, PartitionName.DELETE_SUFFIX));
         try {

@@ -3,6 +3,8 @@ package io.millrace.log.directory;
 import io.millrace.log.Log;
 import io.millrace.log.directory.DirectoryAssignments.Assignment;
 import io.millrace.log.directory.LogRequest.EarlierRecords;
+import io.millrace.logdir.LogSummary;
+import io.millrace.logdir.PartitionName;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import java.io.IOException;
@@ -39,6 +41,7 @@ public final class LogDirectories implements AutoCloseable {
     private final DirectoryAssignments assignments;
     private final PartitionCopies copies;
     private final RelocatedPartitions relocated;
+    private final DormantLog withoutFiles;
 
     /// The directories that this node uses for the first time: they had nothing to lose.
     private final List<LogDirectory> newDirectories;
@@ -52,6 +55,7 @@ public final class LogDirectories implements AutoCloseable {
         this.unavailable = unavailable;
         this.newDirectories = List.copyOf(newDirectories);
         this.assignments = assignments;
+        this.withoutFiles = new DormantLog(directories.main(), LogSummary.EMPTY, false);
         this.copies = new PartitionCopies(directories, assignments);
         this.relocated = RelocatedPartitions.in(all().size() == 1 ? List.of() : all(), copies);
         for (var directory : all()) directory.setDeletionListener(partition -> copies.onDeleted(partition, directory));
@@ -140,6 +144,21 @@ public final class LogDirectories implements AutoCloseable {
         }
     }
 
+    /// What is known of a log without opening it; null if it has to be opened. Blocks.
+    public @Nullable DormantLog findDormant(Uuid topicId, PartitionName name) {
+        var id = new PartitionId(topicId, name.partition());
+        var assignment = assignments.find(id);
+        if (assignments.target(id) != null || (assignment != null && assignment.isLost())) return null;
+        var holders = all().stream()
+                .filter(directory -> !directory.dormantLogs().isUnknown(topicId, name))
+                .toList();
+        if (holders.isEmpty()) return assignment == null ? withoutFiles : null;
+        var assigned = assignment == null ? main() : directories.find(assignment.directoryId());
+        if (assigned == null || !holders.equals(List.of(assigned))) return null;
+        var summary = assigned.dormantLogs().find(topicId, name);
+        return summary == null ? null : new DormantLog(assigned, summary, true);
+    }
+
     private void openAssigned(LogRequest request, Placement placement, Consumer<LogOpenResult> whenDone)
             throws IOException {
         var id = new PartitionId(request.topicId(), request.name().partition());
@@ -213,11 +232,16 @@ public final class LogDirectories implements AutoCloseable {
 
     /// Deletes a partition, see [LogDirectory#delete].
     public void delete(PartitionId id, String topic) {
+        delete(id, topic, LogDeletion.DEFAULT_DELAY_MS);
+    }
+
+    /// @param delayMs the `file.delete.delay.ms` of a log that is not open
+    public void delete(PartitionId id, String topic, long delayMs) {
         var target = copies.moveTarget(id);
         if (target != null) copies.delete(id, topic, target);
         var assignment = assignments.find(id);
         var directory = assignment == null ? main() : directories.find(assignment.directoryId());
-        if (directory != null) directory.delete(id.topicId(), topic, id.index());
+        if (directory != null) directory.delete(id.topicId(), new PartitionName(topic, id.index()), delayMs);
         else assignments.remove(id);
     }
 

@@ -29,7 +29,6 @@ import io.millrace.logdir.PostponedReplay;
 import io.millrace.logdir.WalReplay;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
-import io.millrace.model.metrics.Metrics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,6 +70,7 @@ public final class LogDirectory implements AutoCloseable {
     private final LogRegistry registry;
     private final LogOpener logOpener;
     private final LogDeletion logDeletion;
+    private final DormantLogs dormantLogs;
     private volatile boolean isClosed;
 
     /// See [#setDeletionListener].
@@ -119,6 +119,7 @@ public final class LogDirectory implements AutoCloseable {
         this.rebootDetector = new RebootDetector(disk, dir);
         var strays = new StrayDirectories(context, dependencies.metrics());
         this.logOpener = new LogOpener(context, groupCommit, registry, strays, rebootDetector.isPageCacheSuspect());
+        this.dormantLogs = new DormantLogs(context, registry, logOpener, scrubber);
         this.logDeletion = new LogDeletion(
                 context,
                 registry,
@@ -146,7 +147,7 @@ public final class LogDirectory implements AutoCloseable {
                 logDir.logDeletion.deleteLeftovers();
                 logDir.uptimeClock.startPeriodicWrites();
                 logDir.space.start(dependencies.metrics());
-                logDir.registerStatus(dependencies.metrics());
+                LogDirCondition.registerMetrics(logDir.context, dependencies.metrics());
                 LOG.info("log directory {} of node {} opened{}", dir, expected.nodeId(), logDir.shutdownNote());
                 return logDir;
             } catch (IOException e) {
@@ -210,32 +211,9 @@ public final class LogDirectory implements AutoCloseable {
         return !space.isFull();
     }
 
-    private void registerStatus(Metrics metrics) {
-        metrics.gauge(
-                "millrace_disk_failed",
-                "Whether a write or sync has failed, so that nothing is written until the next start: 0 or 1",
-                () -> status().state() == LogDirStatus.State.FAILED ? 1 : 0,
-                "dir",
-                dir.toString());
-        metrics.gauge(
-                "millrace_disk_stalled",
-                "Whether the disk does not respond, or did not within the last 10 seconds: 0 or 1",
-                () -> status().state() == LogDirStatus.State.STALLED ? 1 : 0,
-                "dir",
-                dir.toString());
-    }
-
     /// Whether this log directory can be written to. Does not block.
     public LogDirStatus status() {
-        context.stallDetector().check();
-        var failure = context.health().failure();
-        if (failure != null)
-            return new LogDirStatus(
-                    LogDirStatus.State.FAILED, "the disk of %s has failed: %s".formatted(dir, failure.getMessage()));
-        if (context.stallDetector().isOnProbation())
-            return new LogDirStatus(
-                    LogDirStatus.State.STALLED, context.stallDetector().reason(dir));
-        return space.isFull() ? new LogDirStatus(LogDirStatus.State.FULL, space.fullMessage()) : LogDirStatus.WRITABLE;
+        return LogDirCondition.of(context);
     }
 
     /// The cluster has registered this process and knows whether it [#hasLostNothing]: from here on a reboot
@@ -251,6 +229,25 @@ public final class LogDirectory implements AutoCloseable {
 
     public StrayDirectories strays() {
         return logOpener.strays();
+    }
+
+    public DormantLogs dormantLogs() {
+        return dormantLogs;
+    }
+
+    /// See [UptimeClock].
+    public long uptimeMs() {
+        return uptimeClock.nowMs();
+    }
+
+    /// Whether a write or sync has failed.
+    public boolean hasFailed() {
+        return context.health().failure() != null;
+    }
+
+    /// Whether the disk has space, and responds.
+    public boolean takesRecords() {
+        return hasSpace() && !hasFailed() && !context.stallDetector().isStalled();
     }
 
     public LogCleaner cleaner() {
@@ -342,9 +339,9 @@ public final class LogDirectory implements AutoCloseable {
         return checkpoints;
     }
 
-    /// The number of logs that are open or being opened.
+    /// The number of logs, open, being opened or dormant.
     int logCount() {
-        return registry.all().size();
+        return logOpener.logCount() + registry.openingCount();
     }
 
     /// Sets the listener that runs on a file thread when a partition was deleted, before another log can use its
@@ -408,13 +405,19 @@ public final class LogDirectory implements AutoCloseable {
     ///
     /// Must not be called while the log is being opened: wait for the result first.
     public void delete(Uuid topicId, String topic, int partition) {
-        logDeletion.delete(new PartitionName(topic, partition), topicId);
+        delete(topicId, new PartitionName(topic, partition), LogDeletion.DEFAULT_DELAY_MS);
+    }
+
+    /// @param delayMs the `file.delete.delay.ms` of a log that is not open
+    void delete(Uuid topicId, PartitionName name, long delayMs) {
+        logDeletion.delete(name, topicId, delayMs);
     }
 
     /// Deletes a stray partition, one whose log is neither open nor being opened. Does nothing if it is: the
     /// component that opened it handles the deletion of the topic. Any thread.
     public void deleteUnopened(StoredPartition stray) {
-        logDeletion.deleteUnopened(new PartitionName(stray.topic(), stray.partition()), stray.topicId());
+        logDeletion.deleteUnopened(
+                new PartitionName(stray.topic(), stray.partition()), stray.topicId(), LogDeletion.DEFAULT_DELAY_MS);
     }
 
     /// Renames the directory of a partition, whose log is not open here, and returns its new path. Blocks.

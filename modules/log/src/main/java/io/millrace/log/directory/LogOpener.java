@@ -42,7 +42,7 @@ final class LogOpener {
     /// Logs that were closed after a failure and not reopened.
     private final Set<PartitionName> failedLogs = ConcurrentHashMap.newKeySet();
 
-    /// Logs that this process has opened, and so recovered.
+    /// Logs that this process has opened, and so recovered, or has found dormant.
     private final Set<PartitionName> openedLogs = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isClosed;
@@ -126,7 +126,8 @@ final class LogOpener {
         try {
             beforeOpening.run();
             var log = openOrCreate(request, closed -> onLogClosed(closed, name, claim));
-            if (failedLogs.contains(name)) log.lifecycle().onReopenedAfterFailure();
+            if (groupCommit.hasEntriesOf(new WalPartition(request.topicId(), name)))
+                log.lifecycle().onReopened();
             if (claim.complete(log)) {
                 failedLogs.remove(name);
                 openedLogs.add(name);
@@ -156,14 +157,25 @@ final class LogOpener {
         return openedLogs.contains(name);
     }
 
-    /// Ensures that no record of a partition is replayed from the write-ahead log. It is being deleted, and its log is
-    /// not open: it may have failed earlier. Blocks.
-    void deleteFromWal(WalPartition partition) throws IOException {
-        groupCommit.onUnopenedDeleted(partition);
+    /// The number of logs, open or dormant.
+    int logCount() {
+        return openedLogs.size();
+    }
+
+    /// A log is on the disk as a whole, without having been opened.
+    void onFoundDormant(PartitionName name) {
+        openedLogs.add(name);
+    }
+
+    /// Ensures that no record of these partitions is replayed from the write-ahead log. They are being deleted, and
+    /// their logs are not open. Blocks.
+    void deleteFromWal(List<WalPartition> partitions) throws IOException {
+        groupCommit.onUnopenedDeleted(partitions);
     }
 
     /// The partition was deleted: its failure does not matter any more.
     void onPartitionDeleted(PartitionName name) {
+        openedLogs.remove(name);
         failedLogs.remove(name);
     }
 
@@ -175,29 +187,16 @@ final class LogOpener {
     }
 
     private Log openOrCreate(LogRequest request, Consumer<Log> onClosed) throws IOException {
-        var name = request.name();
-        var topicId = request.topicId();
-        var disk = logDir.disk();
-        var path = logDir.path().resolve(name.directoryName());
-        PartitionMetadataFile.repair(disk, path, topicId);
-        var storedTopicId = renameIfStray(name, path, topicId);
-        boolean isDirectory = disk.isDirectory(path);
-        boolean hasSegments =
-                isDirectory && disk.list(path).stream().anyMatch(file -> file.endsWith(LogFileNames.LOG_SUFFIX));
-        // an empty directory is left if an earlier log could not be created
-        if (storedTopicId.isEmpty() && !hasSegments) discardEarlierLog(request);
-        if (!isDirectory) disk.createDirectories(path);
-        if (storedTopicId.isEmpty() && hasSegments) {
-            throw new IOException(path + " has segments but no partition.metadata, so its topic is unknown");
-        }
-        // rewritten even if it exists: a crash may have followed before it was synced
-        if (!hasSegments) PartitionMetadataFile.write(disk, path, topicId);
-        // last, because most file systems have persisted the entry by now, which makes this sync cheap
-        if (!hasSegments) disk.syncDirectory(logDir.path());
-        PartitionMetadataFile.backUp(disk, path, topicId);
-        var partitionDir = new PartitionDir(name, topicId, path, logDir);
-        PostponedReplay.finish(partitionDir);
-        var recovered = LogRecovery.run(partitionDir, request.config(), isPageCacheSuspect);
+        var path = logDir.path().resolve(request.name().directoryName());
+        boolean isNew = !logDir.disk().exists(path);
+        if (isNew) createDirectory(request, path);
+        else checkDirectory(request, path);
+        PartitionMetadataFile.backUp(logDir.disk(), path, request.topicId());
+        var partitionDir = new PartitionDir(request.name(), request.topicId(), path, logDir);
+        boolean isReplayed = PostponedReplay.finish(partitionDir);
+        var recovered = isNew && !isReplayed && !logDir.checkpoints().contains(request.name())
+                ? LogRecovery.runInNewDirectory(partitionDir, request.config())
+                : LogRecovery.run(partitionDir, request.config(), isPageCacheSuspect);
         try {
             groupCommit.completeEarlierTruncation(partitionDir, recovered.durablePoint());
             return new Log(partitionDir, request.config(), recovered, groupCommit, request.loop(), onClosed);
@@ -205,6 +204,32 @@ final class LogOpener {
             recovered.components().producers().releaseBudget();
             throw e;
         }
+    }
+
+    private void createDirectory(LogRequest request, Path path) throws IOException {
+        discardEarlierLog(request);
+        logDir.disk().createDirectories(path);
+        writeTopicId(request, path);
+    }
+
+    private void writeTopicId(LogRequest request, Path path) throws IOException {
+        PartitionMetadataFile.write(logDir.disk(), path, request.topicId());
+        // last, because most file systems have persisted the entry by now, which makes this sync cheap
+        logDir.disk().syncDirectory(logDir.path());
+    }
+
+    private void checkDirectory(LogRequest request, Path path) throws IOException {
+        var disk = logDir.disk();
+        PartitionMetadataFile.repair(disk, path, request.topicId());
+        var storedTopicId = renameIfStray(request.name(), path, request.topicId());
+        boolean hasSegments = disk.isDirectory(path)
+                && disk.list(path).stream().anyMatch(file -> file.endsWith(LogFileNames.LOG_SUFFIX));
+        if (storedTopicId.isEmpty() && hasSegments)
+            throw new IOException(path + " has segments but no partition.metadata, so its topic is unknown");
+        // an empty directory is left if an earlier log could not be created
+        if (storedTopicId.isEmpty()) createDirectory(request, path);
+        // a crash may have followed before the file was synced
+        else if (!hasSegments) writeTopicId(request, path);
     }
 
     /// Makes sure that a log which begins anew gets nothing of an earlier one of the same partition.
@@ -245,7 +270,7 @@ final class LogOpener {
     /// See [LogDirectory#setAside].
     Path setAside(PartitionName name, Uuid topicId) throws IOException {
         if (registry.find(name, topicId) != null) throw new IOException("log " + name + " is in use");
-        deleteFromWal(new WalPartition(topicId, name));
+        deleteFromWal(List.of(new WalPartition(topicId, name)));
         return strays.rename(name, Long.toString(logDir.clock().wallMs()));
     }
 

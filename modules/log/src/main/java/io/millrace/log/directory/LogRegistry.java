@@ -57,6 +57,10 @@ final class LogRegistry {
             isDeleted = true;
         }
 
+        private synchronized boolean isOpening() {
+            return log == null && !isCancelled;
+        }
+
         synchronized boolean isDeleted() {
             return isDeleted;
         }
@@ -103,6 +107,11 @@ final class LogRegistry {
             claim.waiting.clear();
         }
         waiting.forEach(Runnable::run);
+    }
+
+    /// The number of logs that are being opened.
+    int openingCount() {
+        return (int) all().stream().filter(Claim::isOpening).count();
     }
 
     /// All current claims.

@@ -68,13 +68,26 @@ public final class StrayDirectories {
 
     /// Records that a log may have committed records which its leader lacks, for [#keepUniqueRecords].
     public void markConflict(Log log) {
+        markConflict(log.dir());
+    }
+
+    /// The same for a dormant log. Does not block.
+    public void markConflictSoon(PartitionName name) {
+        var dir = logDir.path().resolve(name.directoryName());
+        unmarkedConflicts.add(dir);
+        logDir.fileIoExecutor().runLater(0, () -> {
+            if (unmarkedConflicts.contains(dir)) markConflict(dir);
+        });
+    }
+
+    private void markConflict(Path dir) {
         try {
             // an empty file fits on most full disks
-            logDir.disk().openToAppend(log.dir().resolve(LogFileNames.CONFLICT)).close();
-            logDir.disk().syncDirectory(log.dir());
+            logDir.disk().openToAppend(dir.resolve(LogFileNames.CONFLICT)).close();
+            logDir.disk().syncDirectory(dir);
         } catch (IOException e) {
-            unmarkedConflicts.add(log.dir());
-            LOG.error("cannot mark {} as in conflict: copy it elsewhere before this node restarts", log.dir(), e);
+            unmarkedConflicts.add(dir);
+            LOG.error("cannot mark {} as in conflict: copy it elsewhere before this node restarts", dir, e);
         }
     }
 

@@ -57,11 +57,12 @@ public final class LogRecovery {
     private long recoveryPoint;
     private long durablePoint;
 
-    private LogRecovery(PartitionDir partitionDir, LogConfig config, boolean isPageCacheSuspect) throws IOException {
+    private LogRecovery(PartitionDir partitionDir, LogConfig config, boolean isPageCacheSuspect, List<String> files)
+            throws IOException {
         this.partitionDir = partitionDir;
         this.config = config;
         this.isPageCacheSuspect = isPageCacheSuspect;
-        this.files = partitionDir.disk().list(partitionDir.path());
+        this.files = files;
         this.quarantine = Quarantine.read(partitionDir, files);
         this.producerStates = new ProducerStateTable(
                 partitionDir.clock(), partitionDir.logDir().producerBudget());
@@ -78,7 +79,11 @@ public final class LogRecovery {
             throws IOException {
         new SwapRecovery(partitionDir).run();
         while (true) {
-            var recovery = new LogRecovery(partitionDir, config, isPageCacheSuspect);
+            var recovery = new LogRecovery(
+                    partitionDir,
+                    config,
+                    isPageCacheSuspect,
+                    partitionDir.disk().list(partitionDir.path()));
             try {
                 return recovery.run();
             } catch (CorruptSegmentException e) {
@@ -86,6 +91,16 @@ public final class LogRecovery {
             } finally {
                 recovery.closeFilesUnlessDone();
             }
+        }
+    }
+
+    /// The same for a directory that was just created, and need not be searched.
+    public static RecoveredLog runInNewDirectory(PartitionDir partitionDir, LogConfig config) throws IOException {
+        var recovery = new LogRecovery(partitionDir, config, false, List.of());
+        try {
+            return recovery.run();
+        } finally {
+            recovery.closeFilesUnlessDone();
         }
     }
 
@@ -176,6 +191,7 @@ public final class LogRecovery {
 
     /// Whether no flush will write the checkpoint, so that the next start would read the same batches again.
     private boolean isCheckpointDue() {
+        if (segmentCheckpoint.isUnneeded(segments)) return false;
         boolean isOutOfDate = !areIndexesKept || !segmentCheckpoint.isWritten();
         return isOutOfDate
                 && recoveryPoint == endOffset()

@@ -110,6 +110,16 @@ public final class LogScrubber {
         return false;
     }
 
+    /// The same for a dormant log with closed segments.
+    public boolean isDue(PartitionName name) {
+        return !progress.isDone(name) && mayRetry(name);
+    }
+
+    /// Whether a reader has found the log to be corrupt, and it has not been verified since.
+    public boolean isSuspect(PartitionName name) {
+        return suspects.contains(name);
+    }
+
     private boolean mayRetry(PartitionName name) {
         var retryNs = retryAtNs.get(name);
         return retryNs == null || clock.monotonicNs() - retryNs >= 0;
@@ -163,8 +173,8 @@ public final class LogScrubber {
         }
     }
 
-    /// The log was deleted.
-    public void onLogDeleted(PartitionName name) {
+    /// The log was deleted, or is dormant without a closed segment.
+    public void forget(PartitionName name) {
         progress.onLogDeleted(name);
         retryAtNs.remove(name);
         suspects.remove(name);

@@ -56,7 +56,12 @@ public record ClusterPeers(
         return new RemoteBrokerClient(channel(node, loop, purpose));
     }
 
-    /// A channel to another node, for requests that are not Kafka's.
+    @Override
+    public boolean knowsDormancy() {
+        return quorum.image().level().includes(ClusterLevel.LARGE_CLUSTERS);
+    }
+
+    @Override
     public RpcChannel channel(int node, Loop loop, String purpose) {
         return channels.open(node, () -> addresses.addressOf(node), purpose, loop);
     }

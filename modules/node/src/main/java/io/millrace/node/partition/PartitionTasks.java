@@ -46,6 +46,11 @@ public final class PartitionTasks {
                         "Partitions of this node that are not open yet; a request opens its partition first,"
                                 + " the others are opened one after the other",
                         () -> all.stream().mapToLong(Shard::unopenedCount).sum());
+        context.metrics()
+                .gauge(
+                        "millrace_partitions_dormant",
+                        "Replicas of this node whose logs are closed because they have no traffic",
+                        () -> all.stream().mapToLong(Shard::dormantCount).sum());
         return shards;
     }
 

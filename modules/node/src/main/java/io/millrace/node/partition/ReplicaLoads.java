@@ -4,11 +4,13 @@ import io.millrace.log.directory.LogDirectories;
 import io.millrace.metadata.balance.NodeLoad;
 import io.millrace.metadata.balance.PartitionLoad;
 import io.millrace.metadata.balance.StoreHealth;
+import io.millrace.metadata.balance.Traffic;
 import io.millrace.model.Clock;
 import io.millrace.model.LogDirStatus;
 import io.millrace.model.PartitionId;
 import io.millrace.queue.delay.DelayedAppends;
 import io.millrace.quorum.BalanceContext;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.Shards;
 import java.time.Duration;
@@ -84,12 +86,14 @@ final class ReplicaLoads implements BalanceContext.LoadMeter {
             long periodNs = clock.monotonicNs() - measuredNs;
             if (periodNs >= MIN_PERIOD_NS) updateRates(periodNs);
             var loads = new HashMap<PartitionId, PartitionLoad>();
-            for (var partition : shard.partitions()) {
-                var led = trafficOf(partition.id()).average();
+            for (var partition : shard.replicas()) {
+                var led = partition instanceof DormantReplica && partition.isLeader()
+                        ? Traffic.NONE
+                        : trafficOf(partition.id()).average();
                 loads.put(
                         partition.id(),
                         new PartitionLoad(
-                                partition.metrics().sizeBytes(),
+                                partition.sizeBytes(),
                                 led,
                                 !partition.takesRecords(),
                                 partition.tiers().isTiered() ? store : StoreHealth.UNKNOWN));

@@ -154,6 +154,11 @@ public final class DelayedAppends implements PartitionExtension {
         return queues.containsKey(producerId);
     }
 
+    @Override
+    public boolean isBusy() {
+        return !queues.isEmpty() || !stores.isEmpty();
+    }
+
     private void appendNext(Queue queue) {
         while (!queue.isStoring && !queue.entries.isEmpty()) {
             var first = queue.entries.getFirst();

@@ -6,6 +6,7 @@ import io.millrace.coordinator.sharestate.ShareState;
 import io.millrace.model.DeliveryCounts;
 import io.millrace.model.Promise;
 import io.millrace.queue.sharestate.ShareStateStore.SummaryResult;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import java.util.HashMap;
@@ -105,6 +106,7 @@ final class PartitionDeliveries {
 
     private PartitionDelivery create(SharePartition key, Partition partition) {
         var delivery = new PartitionDelivery(key, partition, loop, () -> removeIfIdle(key));
+        partition.usage().keepOpenWhile(() -> delivery.refusal() == Errors.NONE);
         var former = deliveries.put(key, delivery);
         if (former != null) former.close(Errors.NOT_LEADER_OR_FOLLOWER);
         scheduleCheck();
@@ -128,6 +130,8 @@ final class PartitionDeliveries {
     Promise<Errors> acknowledge(SharePartition key, ShareSession session, List<Acknowledgement> acknowledgements) {
         var delivery = deliveries.get(key);
         if (delivery != null && delivery.isCurrent()) return delivery.acknowledge(session, acknowledgements);
+        if (shard.replica(sourceId(key), key.partition()) instanceof DormantReplica dormant && dormant.isLeader())
+            return shard.find(sourceId(key), key.partition()).flatMap(_ -> acknowledge(key, session, acknowledgements));
         var partition = partitionIfOpen(key);
         if (partition == null || !partition.isLeader()) return Promise.completed(Errors.NOT_LEADER_OR_FOLLOWER);
         if (session.lease() == null)
@@ -155,6 +159,13 @@ final class PartitionDeliveries {
     ///
     /// @param stored what the share coordinator knows
     Promise<Optional<DeliveryCounts>> count(SharePartition key, SummaryResult.Found stored) {
+        var replica = shard.replica(sourceId(key), key.partition());
+        // monitoring must not keep an empty queue awake
+        if (replica != null
+                && replica.hasAllCommittedRecords()
+                && !deliveries.containsKey(key)
+                && Math.max(stored.startOffset(), replica.logStartOffset()) >= replica.logEndOffset())
+            return Promise.completed(Optional.of(DeliveryCounts.NONE));
         return shard.find(sourceId(key), key.partition(), OPENING_WAIT_NS).flatMap(found -> {
             if (!(found instanceof Shard.LookupResult.Local(var partition)) || !partition.isLeader())
                 return Promise.completed(Optional.empty());

@@ -6,9 +6,11 @@ import io.millrace.log.compaction.BatchCleaner;
 import io.millrace.log.compaction.OffsetMap;
 import io.millrace.log.config.CompactionConfig;
 import io.millrace.log.config.LogConfig;
+import io.millrace.logdir.LogSummary;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.model.Promise;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Steps;
 import io.millrace.tiering.access.StoreAccess;
@@ -83,12 +85,35 @@ public final class StoreCompaction {
         return (isDirty || progress.purgeMs() <= nowMs) && serverValues(access).get(ServerSettings.CLEANER);
     }
 
+    /// Whether more can be compacted after the next backup.
+    public static boolean awaitsBackup(Partition partition) {
+        return isCompacted(partition)
+                && partition.tiers().compactionLimit()
+                        < partition
+                                .tiers()
+                                .local()
+                                .segmentAt(partition.logEndOffset())
+                                .offsets()
+                                .first();
+    }
+
+    /// The time until tombstones expire or records are overdue, if nothing is appended.
+    public static long dueInMs(Replica replica, ManifestSummary summary, long nowMs) {
+        if (!isCompacted(replica)) return LogSummary.NEVER;
+        var progress = summary.compaction();
+        long purgeInMs = progress.purgeMs() - nowMs;
+        if (progress.dirtySinceMs() == ManifestSummary.NEVER) return purgeInMs;
+        return Math.min(
+                purgeInMs,
+                replica.tiers().logConfig().compaction().maxLagMs() - Math.max(0, nowMs - progress.dirtySinceMs()));
+    }
+
     private static CompactionConfig rules(Partition partition) {
         var config = partition.tiers().logConfig().compaction();
         return partition.tiers().local().isIdle() ? config.whenIdle() : config;
     }
 
-    private static boolean isCompacted(Partition partition) {
+    private static boolean isCompacted(Replica partition) {
         var tiers = partition.tiers();
         return tiers.logConfig().compaction().isEnabled() && tiers.isCopying();
     }

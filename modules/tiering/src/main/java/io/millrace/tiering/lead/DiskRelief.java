@@ -2,6 +2,7 @@ package io.millrace.tiering.lead;
 
 import io.millrace.disk.DiskSpace;
 import io.millrace.log.SegmentSpan;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -28,7 +29,17 @@ final class DiskRelief {
     private final ArrayDeque<Dropped> recent = new ArrayDeque<>();
 
     static boolean needsSpace(Partition partition) {
-        return missingBytes(partition.tiers().local().diskSpace()) > 0;
+        return needsSpace(partition.tiers().local().diskSpace());
+    }
+
+    static boolean needsSpace(DiskSpace disk) {
+        return missingBytes(disk) > 0;
+    }
+
+    /// Whether a dormant replica has to wake, so that a segment of it can be deleted.
+    static boolean canRelieve(DormantReplica replica) {
+        return replica.tiers().hasUploadedSegment()
+                && needsSpace(replica.tiers().diskSpace());
     }
 
     private static long missingBytes(DiskSpace disk) {

@@ -1,6 +1,7 @@
 package io.millrace.tiering.lead;
 
 import io.millrace.log.config.LogConfig;
+import io.millrace.logdir.LogSummary;
 import io.millrace.metadata.image.ManifestSummary;
 import io.millrace.metadata.image.RemoteLog;
 import io.millrace.model.Promise;
@@ -51,6 +52,14 @@ final class Expiry {
     static boolean isDue(Partition partition, ManifestSummary summary, long nowMs) {
         return summary.oldest().endOffset() <= partition.deletions().input().firstKeptOffset()
                 || hasExpired(summary.oldest(), partition.tiers().logConfig(), totalBytes(partition, summary), nowMs);
+    }
+
+    /// The time until the first object expires, if nothing is appended.
+    static long dueInMs(LogConfig config, ManifestSummary summary, long nowMs) {
+        if (hasExpired(summary.oldest(), config, summary.bytes(), nowMs)) return 0;
+        return config.deletesOldSegments() && config.retentionMs() >= 0
+                ? config.retentionMs() - Math.max(0, nowMs - summary.oldest().appendedMs())
+                : LogSummary.NEVER;
     }
 
     /// A segment that is uploaded in part counts with that part only. The size of its rest is not known, and an

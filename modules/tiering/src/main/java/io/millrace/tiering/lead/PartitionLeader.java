@@ -6,7 +6,9 @@ import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.model.storage.UploadProgress;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
 import io.millrace.replica.Shards;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Hold;
@@ -19,6 +21,7 @@ import io.millrace.tiering.write.ManifestChange;
 import io.millrace.tiering.write.Retirements;
 import io.millrace.tiering.write.WriteContext;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -99,8 +102,7 @@ final class PartitionLeader {
             runChange("its objects cannot be dropped", this::dropAll);
             return;
         }
-        if (!access.check().mayWrite() || !access.check().hasPassed()) return;
-        if (!access.holds().isCurrent()) return;
+        if (!canWrite()) return;
         if (isSweepDue(partition)) sweep();
         if (compacted != null) {
             runChange("its compaction cannot be committed", this::commitCompaction);
@@ -114,8 +116,43 @@ final class PartitionLeader {
         }
     }
 
+    /// Whether work is running, or is about to begin, that only the open partition shows.
+    boolean isBusy(Partition partition) {
+        if (Math.min(changeFirstId, compactionFirstId) != NO_ID || isSweeping || wasHeld) return true;
+        var summary = leadership.remote().objects();
+        return summary != null
+                && (isAllDeleted(partition, summary)
+                        || Expiry.isDue(partition, summary, access.time().nowMs())
+                        || StoreCompaction.mayBeDue(access, partition, summary)
+                        || StoreCompaction.awaitsBackup(partition));
+    }
+
+    /// The time until a dormant partition has work in the store.
+    long dueInMs(DormantReplica replica) {
+        var tiers = replica.tiers();
+        if (tiers.isCopying() && UploadSchedule.nextOffset(replica) < replica.logEndOffset()) return 0;
+        long dueInMs = TimeUnit.NANOSECONDS.toMillis(nextSweepNs - access.nowNs());
+        var summary = leadership.remote().objects();
+        if (summary != null
+                && (summary.oldest().endOffset() <= replica.logStartOffset()
+                        || (tiers.settings().deletesOnDisable() && tiers.isSwitchedOff()))) return 0;
+        if (summary != null) {
+            long nowMs = access.time().nowMs();
+            dueInMs = Math.min(dueInMs, Expiry.dueInMs(tiers.logConfig(), summary, nowMs));
+            dueInMs = Math.min(dueInMs, StoreCompaction.dueInMs(replica, summary, nowMs));
+        }
+        // otherwise an outage of the store would wake all partitions
+        return canWrite() ? dueInMs : Math.max(dueInMs, access.config().tick().toMillis());
+    }
+
+    private boolean canWrite() {
+        return access.check().mayWrite()
+                && access.check().hasPassed()
+                && access.holds().isCurrent();
+    }
+
     /// Uploads the records before an offset as soon as they are stable.
-    UploadProgress flush(Partition partition, long endOffset) {
+    UploadProgress flush(Replica partition, long endOffset) {
         long target = Math.min(endOffset, partition.logEndOffset());
         uploads.flush(target);
         poll();
@@ -123,7 +160,7 @@ final class PartitionLeader {
                 leadership.id(), target, partition.logStartOffset(), uploadProblem(partition, target));
     }
 
-    private String uploadProblem(Partition partition, long target) {
+    private String uploadProblem(Replica partition, long target) {
         var context = access.context();
         var ofNode = access.uploadProblem();
         if (!ofNode.isEmpty()) return "node %d cannot use the store: %s".formatted(context.nodeId(), ofNode);

@@ -1,12 +1,18 @@
 package io.millrace.tiering.lead;
 
+import io.millrace.logdir.LogSummary;
+import io.millrace.metadata.image.ClusterImage;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.model.storage.UploadProgress;
 import io.millrace.replica.ByteRateLimiter;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
+import io.millrace.replica.Shard;
+import io.millrace.replica.WakeSchedule;
 import io.millrace.store.StoreResult;
 import io.millrace.tiering.access.Permits;
 import io.millrace.tiering.access.StoreAccess;
@@ -15,6 +21,7 @@ import io.millrace.tiering.read.Manifests;
 import io.millrace.tiering.read.StoreReader;
 import io.millrace.tiering.write.Garbage;
 import io.millrace.tiering.write.Leadership;
+import io.millrace.tiering.write.ManifestChange;
 import io.millrace.tiering.write.ObjectIds;
 import io.millrace.tiering.write.ObjectWriter;
 import io.millrace.tiering.write.WriteContext;
@@ -25,11 +32,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
-/// The tiering of the partitions of one event loop: looks at each of them every second.
-public final class ShardTiering {
+/// The tiering of the partitions of one event loop: looks at each open partition every second, and knows when
+/// a dormant partition has to wake.
+public final class ShardTiering implements WakeSchedule.Duty {
 
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(1);
+
+    /// Every so many runs, a disk that fills up wakes dormant partitions.
+    private static final int RUNS_PER_REVIEW = 10;
+
     private static final int MAX_CHANGES = 16;
     private static final int MAX_TRANSFERRED_OBJECTS = 3;
 
@@ -50,10 +63,15 @@ public final class ShardTiering {
     private final PartitionLeader.Turns turns;
     private final DiskRelief diskRelief = new DiskRelief();
     private final Map<PartitionId, PartitionLeader> leaders = new LinkedHashMap<>();
+
+    /// What each partition has contributed to `remoteBytes`.
+    private final Map<PartitionId, Long> countedBytes = new HashMap<>();
+
     private boolean isClosed;
+    private long runCount;
 
     // written by the loop, read by the thread that collects metrics
-    private volatile long remoteBytes;
+    private final AtomicLong remoteBytes = new AtomicLong();
     private volatile long uploadLagMs;
 
     public ShardTiering(StoreAccess access, Shared shared) {
@@ -86,62 +104,116 @@ public final class ShardTiering {
         access.loop().startActivity("tiering");
         reader.expire();
         if (access.config().isReadOnly()) return;
-        leaders.values().removeIf(leader -> leader.leadership().isOver());
+        if (++runCount % RUNS_PER_REVIEW == 0) wakeForSpace();
+        for (var hold : access.holds().all()) access.shard().wakeSoon(hold.partition());
         var tiered = access.shard().partitions().stream()
                 .filter(partition -> partition.tiers().isTiered()
                         || partition.tiers().remote().version() > 0)
                 .toList();
         tiered.forEach(partition -> partition.tiers().applyRetention());
         // a partition that is not tiered is swept too: tiering may have been switched off during its first upload
-        for (var partition : access.shard().partitions())
-            if (partition.isLeader() && partition.tiers().mayBeTiered())
-                leaders.computeIfAbsent(partition.id(), _ -> newLeader(partition));
+        var awake = access.shard().partitions().stream()
+                .filter(ShardTiering::isLed)
+                .map(this::leaderOf)
+                .toList();
         diskRelief.run(tiered, access.nowNs());
         tiered.forEach(partition -> partition.tiers().deleteSegments());
-        leaders.values().forEach(PartitionLeader::poll);
+        awake.forEach(PartitionLeader::poll);
         context.garbage().deleteDue();
-        remoteBytes = leaders.values().stream()
-                .mapToLong(leader -> leader.leadership().remote().bytes())
-                .sum();
-        uploadLagMs = leaders.values().stream()
-                .mapToLong(PartitionLeader::uploadLagMs)
-                .max()
-                .orElse(0);
+        uploadLagMs =
+                awake.stream().mapToLong(PartitionLeader::uploadLagMs).max().orElse(0);
+        awake.forEach(leader ->
+                count(leader.leadership().id(), leader.leadership().remote().bytes()));
+    }
+
+    private void count(PartitionId id, long bytes) {
+        var before = bytes == 0 ? countedBytes.remove(id) : countedBytes.put(id, bytes);
+        remoteBytes.addAndGet(bytes - (before == null ? 0 : before));
+    }
+
+    private void wakeForSpace() {
+        if (access.context().logDirectories().all().stream()
+                .anyMatch(directory -> DiskRelief.needsSpace(directory.space())))
+            for (var replica : access.shard().replicas())
+                if (replica instanceof DormantReplica dormant && DiskRelief.canRelieve(dormant))
+                    access.shard().wakeSoon(replica.id());
+    }
+
+    /// Forgets the leaderships that have ended. Runs on the loop, after it has applied a new image.
+    public void onMetadataUpdate(ClusterImage before) {
+        var delta = access.image().deltaSince(before);
+        for (var topic : delta.deleted())
+            for (int index = 0; index < topic.partitions().size(); index++)
+                forgetIfOver(new PartitionId(topic.id(), index));
+        for (var changed : delta.changed())
+            for (int index : changed.partitions())
+                forgetIfOver(new PartitionId(changed.now().id(), index));
+    }
+
+    private void forgetIfOver(PartitionId id) {
+        var leader = leaders.get(id);
+        if (leader == null || !leader.leadership().isOver()) return;
+        leaders.remove(id);
+        count(id, 0);
+    }
+
+    @Override
+    public boolean isBusy(Partition partition) {
+        return !access.config().isReadOnly()
+                && isLed(partition)
+                && leaderOf(partition).isBusy(partition);
+    }
+
+    @Override
+    public long dueInMs(DormantReplica replica) {
+        if (access.config().isReadOnly() || replica.logEndOffset() == 0) return LogSummary.NEVER;
+        long dueInMs = LogSummary.NEVER;
+        if (isLed(replica)) {
+            dueInMs = leaderOf(replica).dueInMs(replica);
+            count(replica.id(), replica.tiers().remote().bytes());
+        }
+        return DiskRelief.canRelieve(replica) ? 0 : dueInMs;
+    }
+
+    private static boolean isLed(Replica replica) {
+        return replica.isLeader() && replica.tiers().mayBeTiered();
     }
 
     /// Starts the uploads of a flush, for those of `targets` that this loop leads.
     public List<UploadProgress> flush(List<StorageQuery.Upload.Target> targets) {
-        var endOffsets = new HashMap<PartitionId, Long>();
-        targets.forEach(target -> endOffsets.put(target.partition(), target.endOffset()));
-        leaders.values().removeIf(leader -> leader.leadership().isOver());
         var progress = new ArrayList<UploadProgress>();
-        for (var partition : List.copyOf(access.shard().partitions())) {
-            var endOffset = endOffsets.get(partition.id());
-            if (endOffset != null
-                    && !isClosed
-                    && partition.isLeader()
-                    && partition.tiers().mayBeTiered())
-                progress.add(leaders.computeIfAbsent(partition.id(), _ -> newLeader(partition))
-                        .flush(partition, endOffset));
+        for (var target : targets) {
+            var replica = access.shard()
+                    .replica(target.partition().topicId(), target.partition().index());
+            if (replica != null && !isClosed && isLed(replica))
+                progress.add(leaderOf(replica).flush(replica, target.endOffset()));
         }
         return progress;
     }
 
-    private PartitionLeader newLeader(Partition partition) {
-        var ids = new ObjectIds(partition.state().leaderEpoch(), access.randomNumber());
-        return new PartitionLeader(context, new Leadership(access.shard(), partition.id(), ids), turns);
+    private PartitionLeader leaderOf(Replica replica) {
+        forgetIfOver(replica.id());
+        return leaders.computeIfAbsent(replica.id(), id -> {
+            var ids = new ObjectIds(replica.state().leaderEpoch(), access.randomNumber());
+            return new PartitionLeader(context, new Leadership(access.shard(), id, ids), turns);
+        });
     }
 
     /// Discards objects in the partitions of a topic that this loop leads. Runs on the loop.
     public List<Promise<StoreResult<StorageAnswer.Discarded>>> discard(StorageQuery.Discard query) {
-        leaders.values().removeIf(leader -> leader.leadership().isOver());
-        return access.shard().partitions().stream()
-                .filter(partition -> partition.isLeader()
-                        && partition.tiers().mayBeTiered()
-                        && partition.topic().equals(query.topic()))
-                .map(partition -> leaders.computeIfAbsent(partition.id(), _ -> newLeader(partition))
-                        .discard(query))
+        return access.image().topic(query.topic()).stream()
+                .flatMap(topic -> access.shard().replicas(topic.id()).stream())
+                .filter(ShardTiering::isLed)
+                .map(replica -> discard(replica.id(), query))
                 .toList();
+    }
+
+    private Promise<StoreResult<StorageAnswer.Discarded>> discard(PartitionId id, StorageQuery.Discard query) {
+        return access.shard()
+                .find(id.topicId(), id.index())
+                .flatMap(found -> found instanceof Shard.LookupResult.Local(var partition) && partition.isLeader()
+                        ? partition.usage().keepOpenFor(leaderOf(partition).discard(query))
+                        : Promise.completed(ManifestChange.interrupted()));
     }
 
     /// Runs on the loop. Uploads that are under way are abandoned.
@@ -160,7 +232,7 @@ public final class ShardTiering {
 
     /// The size of the batches that the partitions led by this loop have in the store. Any thread.
     public long remoteBytes() {
-        return remoteBytes;
+        return remoteBytes.get();
     }
 
     /// For how long the oldest record has waited for its upload. Any thread.

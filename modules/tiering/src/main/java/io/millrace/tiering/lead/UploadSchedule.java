@@ -2,6 +2,7 @@ package io.millrace.tiering.lead;
 
 import io.millrace.log.SegmentSpan;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Replica;
 import io.millrace.tiering.access.TieringConfig;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class UploadSchedule {
     }
 
     /// The first offset that is not in the store.
-    static long nextOffset(Partition partition) {
+    static long nextOffset(Replica partition) {
         return Math.max(
                 partition.tiers().remote().endOffset(), partition.tiers().localStartOffset());
     }

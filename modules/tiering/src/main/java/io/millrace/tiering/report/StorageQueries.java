@@ -9,8 +9,8 @@ import io.millrace.model.storage.PartitionStorage.Tiering;
 import io.millrace.model.storage.StorageAnswer;
 import io.millrace.model.storage.StorageQuery;
 import io.millrace.model.storage.UploadProgress;
-import io.millrace.replica.Partition;
 import io.millrace.replica.PerShard;
+import io.millrace.replica.Replica;
 import io.millrace.replica.Shard;
 import io.millrace.replica.ShardContext;
 import io.millrace.replica.Shards;
@@ -169,14 +169,14 @@ public final class StorageQueries {
 
     /// Runs on the loop of `shard`.
     private List<PartitionStorage> ledPartitions(Shard shard) {
-        return shard.partitions().stream()
+        return shard.replicas().stream()
                 .filter(partition -> partition.isLeader() && partition.tiers().mayBeTiered())
                 .map(partition -> describe(
                         partition, store == null ? 0 : store.loops().of(shard).uploadLagMs(partition.id())))
                 .toList();
     }
 
-    private static PartitionStorage describe(Partition partition, long uploadLagMs) {
+    private static PartitionStorage describe(Replica partition, long uploadLagMs) {
         var tiers = partition.tiers();
         var objects = tiers.remote().objects();
         long start = partition.logStartOffset();
@@ -188,7 +188,7 @@ public final class StorageQueries {
                 new OffsetRange(start, Math.max(start, partition.highWatermark())),
                 tiers.localStartOffset(),
                 Math.max(start, tiers.remote().endOffset()),
-                partition.metrics().sizeBytes(),
+                partition.sizeBytes(),
                 tiers.remote().bytes(),
                 objects == null ? 0 : objects.objectCount(),
                 uploadLagMs);

@@ -113,6 +113,7 @@ public final class ClusterSimulation implements Simulation {
 
         if (spec != null) serverSettings.putAll(spec.settings());
         serverSettings.putAll(timers.settings());
+        serverSettings.putAll(Timers.dormancy(seed));
         this.hasRollbacks = !simulation.hasReliableDisks() && random.nextBoolean();
         if (hasRollbacks) serverSettings.putAll(DiskRollbacks.SETTINGS);
         var layers = LayeredServerConfig.of(serverSettings, new HostResources(1, 1 << 28, 1000, false, size));

@@ -6,6 +6,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.TopicPartitionRef;
 import io.millrace.model.PartitionId;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.replica.Shard;
 import io.millrace.sim.host.Host;
@@ -32,10 +33,14 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
         ///
         /// @param lineage null if the partition has unclean elections
         void onReplica(Host host, Partition replica, @Nullable BatchLineage lineage);
+
+        /// The same for a replica whose log is closed.
+        default void onDormant(int node, DormantReplica replica) {}
     }
 
     private final List<ClusterNode> nodes;
     private @Nullable Listener listener;
+    private boolean isEnding;
     private final Map<PartitionId, ReplicaSetChecker> partitions = new HashMap<>();
     private final CordonChecker cordons = new CordonChecker();
 
@@ -77,6 +82,18 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
             if (replicas.hasToTruncate(partition)) continue;
             replicas.onIteration(loop.process(), partition, shard.image(), latestImage);
             if (listener != null) listener.onReplica(loop.process().host(), partition, replicas.lineage());
+        }
+        if (shard.dormantCount() > 0) checkDormant(loop.process().host().number(), shard);
+    }
+
+    private void checkDormant(int node, Shard shard) {
+        for (var replica : shard.replicas()) {
+            var replicas = partitions.get(replica.id());
+            if (!(replica instanceof DormantReplica dormant)) continue;
+            if (listener != null) listener.onDormant(node, dormant);
+            if (replicas == null) continue;
+            replicas.onDormant(node, dormant, latestImage);
+            if (isEnding && replicas.needsLog(node)) shard.wakeSoon(replica.id());
         }
     }
 
@@ -170,6 +187,7 @@ public final class InvariantChecker implements SimulationContext.LoopObserver {
 
     /// Whether every partition has a leader, and all replicas are in sync and equal.
     boolean hasRecovered() {
+        isEnding = true;
         return partitions.values().stream().allMatch(replicas -> replicas.hasRecovered(latestImage));
     }
 

@@ -5,6 +5,7 @@ import io.millrace.metadata.image.MinInSyncReplicas;
 import io.millrace.metadata.image.PartitionState;
 import io.millrace.model.PartitionId;
 import io.millrace.model.link.MirrorState;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.sim.InvariantViolation;
 import io.millrace.sim.host.HostProcess;
@@ -86,6 +87,24 @@ final class ReplicaSetChecker {
         }
         if (hasNewCommits || replica.durableEnd() < previousDurableEnd) checkElectableReplicas(image);
         if (lineage.isCompacted()) replica.checkTableIfDue(partition, committedEnd);
+    }
+
+    /// Checks a replica whose log is closed (R19). It answers clients and joins the ISR by its end offset alone.
+    void onDormant(int node, DormantReplica replica, ClusterImage image) {
+        var state = state(image);
+        if (state == null || truncationEpoch >= 0) return;
+        long end = replica.logEndOffset();
+        if (end > committedEnd || (end < committedEnd && state.inSync().contains(node)))
+            throw new InvariantViolation(
+                    "R19",
+                    "node %d has %s dormant at %d, but %d is committed: %s"
+                            .formatted(node, replica, end, committedEnd, state));
+    }
+
+    /// Whether the last checks need the log of a dormant replica, which the cluster has no reason to open.
+    boolean needsLog(int node) {
+        var replica = replicas.get(node);
+        return committedEnd == 0 || (replica != null && lineage.isCompacted() && replica.isTableCheckDue());
     }
 
     BatchLineage lineage() {

@@ -54,7 +54,8 @@ final class SecondDiskFaults {
             if (partitions.isEmpty()) return;
             var partition = partitions.get(choice % partitions.size());
             var target = partition.logDir().equals(ClusterNode.DATA_DIR) ? Host.SECOND_DISK : ClusterNode.DATA_DIR;
-            var code = shard.moveToLogDir(partition.topicId(), partition.id().index(), target);
+            var code = shard.moveToLogDir(partition.topicId(), partition.id().index(), target)
+                    .value();
             simulation.trace(() -> "%s moves to %s: %s".formatted(partition, target, code));
         });
     }

@@ -4,9 +4,10 @@ import io.millrace.config.CoordinatorSettings;
 import io.millrace.config.DerivedDefaults.HostResources;
 import io.millrace.config.LayeredServerConfig;
 import io.millrace.metadata.image.ClusterImage;
+import io.millrace.model.PartitionId;
 import io.millrace.node.partition.BrokerRuntime;
 import io.millrace.quorum.Quorum;
-import io.millrace.replica.Partition;
+import io.millrace.replica.Shard;
 import io.millrace.rpc.ClusterKey;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.host.SimulationContext;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -66,6 +66,7 @@ public final class Site {
             SplittableRandom random) {
         var all = new TreeMap<>(TieringSpec.draw(random).settings());
         all.put(CoordinatorSettings.TRANSACTION_PARTITIONS.name(), "2");
+        all.putAll(Timers.dormancy(random.nextInt()));
         return new Site(
                 simulation,
                 size,
@@ -170,20 +171,10 @@ public final class Site {
         return newest;
     }
 
-    /// The replicas of a partition on the running nodes, by node id.
-    public SortedMap<Integer, Partition> replicas(String topic, int index) {
-        var found = new TreeMap<Integer, Partition>();
-        for (var node : nodes) {
-            var process = node.runningProcess();
-            var broker = process == null ? null : process.brokerRuntime();
-            if (broker == null) continue;
-            broker.shards().all().stream()
-                    .flatMap(shard -> shard.partitions().stream())
-                    .filter(replica ->
-                            replica.topic().equals(topic) && replica.id().index() == index)
-                    .forEach(replica -> found.put(node.id(), replica));
-        }
-        return found;
+    /// The shard of a running node that owns a partition.
+    public Shard shard(int node, PartitionId id) {
+        var process = Objects.requireNonNull(nodes.get(node - 1).runningProcess());
+        return Objects.requireNonNull(process.brokerRuntime()).shards().owner(id.topicId(), id.index());
     }
 
     /// The addresses for Kafka clients, by node id.

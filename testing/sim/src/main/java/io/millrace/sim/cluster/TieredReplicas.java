@@ -1,6 +1,7 @@
 package io.millrace.sim.cluster;
 
 import io.millrace.logdir.PartitionName;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.sim.host.Host;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ final class TieredReplicas {
 
     private final TieredPartition partition;
     private final Map<Integer, Replica> replicas = new TreeMap<>();
+    private final Map<Integer, DormantReplica> dormant = new HashMap<>();
     private final Map<Integer, Tail> tails = new HashMap<>();
 
     TieredReplicas(TieredPartition partition) {
@@ -28,6 +30,7 @@ final class TieredReplicas {
     }
 
     void onReplica(Host host, Partition replica) {
+        dormant.remove(host.number());
         if (replica.isOffline()) return;
         var before = replicas.get(host.number());
         if (before == null || before.partition() != replica) {
@@ -42,6 +45,10 @@ final class TieredReplicas {
             throw partition
                     .log()
                     .violation("O8", "the new replica on " + host, "copies from %d, before %s".formatted(start, tail));
+    }
+
+    void onDormant(int node, DormantReplica replica) {
+        dormant.put(node, replica);
     }
 
     /// The tail begins with the leader's segment in which the store ends, as far as the leader knows.
@@ -61,12 +68,18 @@ final class TieredReplicas {
         var state = partition.state();
         if (!state.hasLeader() || !state.inSync().containsAll(state.replicas())) return false;
         return state.replicas().stream()
+                .filter(node -> !isDormantIn(node, state.leaderEpoch()))
                 .map(replicas::get)
                 .allMatch(replica -> replica != null
                         && !replica.partition().isOffline()
                         && replica.partition().state().leaderEpoch() == state.leaderEpoch()
                         && replica.partition().highWatermark()
                                 == replica.partition().logEndOffset());
+    }
+
+    private boolean isDormantIn(int node, int leaderEpoch) {
+        var replica = dormant.get(node);
+        return replica != null && replica.state().leaderEpoch() == leaderEpoch && replica.logEndOffset() == endOffset();
     }
 
     /// Where the longest log of the present replicas ends.
@@ -81,6 +94,7 @@ final class TieredReplicas {
     /// Compares the files of all replicas with the committed batches, when they [#areInSync] and all is uploaded.
     void checkFiles() {
         for (int node : partition.state().replicas()) {
+            if (endOffset() == 0) continue; // it may have no files
             var replica = Objects.requireNonNull(replicas.get(node));
             var dir = replica.partition()
                     .logDir()

@@ -7,6 +7,7 @@ import io.millrace.metadata.image.ClusterImage;
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.PartitionId;
+import io.millrace.replica.DormantReplica;
 import io.millrace.replica.Partition;
 import io.millrace.request.EffectiveConfig;
 import io.millrace.sim.InvariantViolation;
@@ -65,6 +66,12 @@ final class TieringChecker implements InvariantChecker.Listener, SimBucket.Obser
         entry.replicas().onReplica(host, replica);
         if (lineage != null && lineage.deletedBefore() > checkedStarts.getOrDefault(replica.id(), 0L))
             checkStart(entry.partition(), lineage);
+    }
+
+    @Override
+    public void onDormant(int node, DormantReplica replica) {
+        var entry = entries.get(replica.id());
+        if (entry != null) entry.replicas().onDormant(node, replica);
     }
 
     /// A topic that sets `retention.bytes` keeps that many bytes, or loses its objects when its tiering is

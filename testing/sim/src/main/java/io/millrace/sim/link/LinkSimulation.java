@@ -6,10 +6,12 @@ import io.millrace.sim.cluster.Simulation;
 import io.millrace.sim.cluster.Site;
 import io.millrace.sim.host.SimulationContext;
 import io.millrace.sim.link.LinkRunSpec.Feature;
+import io.millrace.sim.workload.Timers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,7 @@ public final class LinkSimulation implements Simulation {
         run = new LinkRun(
                 spec,
                 new Timeline(first.eventQueue()),
-                List.of(drawRegion(first, spec, random.split()), drawRegion(second, spec, random.split())));
+                List.of(drawRegion(first, spec, seed, random.split()), drawRegion(second, spec, seed, random.split())));
         operator = new LinkOperator(run, random.split());
         nemesis = new LinkNemesis(run, random.split());
         checker = new MirrorChecker(run);
@@ -45,10 +47,12 @@ public final class LinkSimulation implements Simulation {
         lateTopics = new LateTopics(run, random.split());
     }
 
-    private static Region drawRegion(SimulationContext simulation, LinkRunSpec spec, SplittableRandom random) {
+    private static Region drawRegion(
+            SimulationContext simulation, LinkRunSpec spec, long seed, SplittableRandom random) {
         int size = random.nextInt(5) < 3 ? 1 : spec.has(Feature.MOVED_PARTITIONS) ? 4 : 3;
         int loops = random.nextInt(3) == 0 ? 2 : 1;
-        var settings = Map.of(
+        var settings = new TreeMap<>(Timers.dormancy(seed));
+        settings.putAll(Map.of(
                 CoordinatorSettings.OFFSETS_PARTITIONS.name(),
                 "1",
                 CoordinatorSettings.TRANSACTION_PARTITIONS.name(),
@@ -56,7 +60,7 @@ public final class LinkSimulation implements Simulation {
                 CoordinatorSettings.SHARE_PARTITIONS.name(),
                 "1",
                 "replica.lag.time.max.ms",
-                Integer.toString(random.nextInt(1_500, 6_000)));
+                Integer.toString(random.nextInt(1_500, 6_000))));
         boolean isTiered = spec.has(Feature.TIERING) && random.nextInt(3) > 0;
         return new Region(
                 isTiered

@@ -260,7 +260,7 @@ public final class CompactionScenario {
                 log().configure(config());
             } else if (dice < 99) {
                 clock.advance(random.nextInt(70_000));
-                log().flushIfIdle();
+                log().idle().flushIfIdle(false);
             } else {
                 runAllPending();
             }

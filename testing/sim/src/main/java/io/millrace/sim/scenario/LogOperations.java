@@ -128,7 +128,7 @@ final class LogOperations {
     void flushIdle(ExpectedLog expected, Log log, SimClock time) {
         trace(() -> "flush %s if it is idle".formatted(expected.name()));
         time.advance(IDLE_MS);
-        boolean hadWork = log.flushIfIdle();
+        boolean hadWork = log.idle().flushIfIdle(false);
         trace(() -> hadWork ? "the log had something to flush" : "the log had nothing to flush");
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.sim.workload;
 
+import io.millrace.config.ServerSettings;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -19,6 +21,8 @@ public record Timers(long producerIdMs, long transactionalIdMs, long offsetsMs, 
 
     /// The longest of the three times of [#drawShort].
     static final int MAX_SHORT_MS = 6_000;
+
+    private static final List<Integer> IDLE_TIMES_MS = List.of(10_000, 0, 300, 5, -1, 30);
 
     /// The tolerance for clocks that run slightly fast.
     private static final double CLOCK_TOLERANCE = 1.01;
@@ -45,6 +49,12 @@ public record Timers(long producerIdMs, long transactionalIdMs, long offsetsMs, 
         var texts = new TreeMap<String, String>();
         settings.forEach((name, value) -> texts.put(name, value.toString()));
         return new Timers(producerIdMs, random.nextInt(500, MAX_SHORT_MS), random.nextInt(500, MAX_SHORT_MS), texts);
+    }
+
+    /// The setting for how soon partitions go dormant: within milliseconds in half of the runs.
+    public static Map<String, String> dormancy(long seed) {
+        int idleMs = IDLE_TIMES_MS.get(Math.floorMod(seed, IDLE_TIMES_MS.size()));
+        return Map.of(ServerSettings.PARTITION_IDLE.name(), Integer.toString(idleMs));
     }
 
     /// Whether a timer of `ms` that was started at `sinceNs` or later may have expired at `nowNs`.

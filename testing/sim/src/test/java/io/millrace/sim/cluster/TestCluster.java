@@ -54,6 +54,8 @@ final class TestCluster {
     /// The settings of a node, with the given ones among them.
     static LayeredServerConfig settings(int size, Map<String, String> given) {
         var all = new TreeMap<>(given);
+        // these tests look into the open logs
+        all.put(ServerSettings.PARTITION_IDLE.name(), "-1");
         all.put(ServerSettings.CLEANER_KEY_MAP_BYTES.name(), "1048576");
         return LayeredServerConfig.of(all, new HostResources(1, 1 << 28, 1000, false, size));
     }

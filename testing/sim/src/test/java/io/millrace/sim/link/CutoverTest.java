@@ -10,6 +10,8 @@ import io.millrace.model.link.LinkRequest.Forward;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.link.NamePatterns;
 import io.millrace.sim.client.SiteClient;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;

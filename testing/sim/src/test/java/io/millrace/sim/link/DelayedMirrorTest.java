@@ -8,6 +8,8 @@ import io.millrace.metadata.image.TopicNameRules;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.PlanItem;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkStatus;
 import io.millrace.sim.client.SiteMember.Kind;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;

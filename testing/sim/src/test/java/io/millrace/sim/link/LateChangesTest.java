@@ -7,6 +7,8 @@ import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkSpec;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.message.MetadataRequestData;

@@ -3,6 +3,8 @@ package io.millrace.sim.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.model.link.LinkRequest.Repair;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;

@@ -11,6 +11,8 @@ import io.millrace.model.link.LinkRequest;
 import io.millrace.model.link.LinkRequest.Repair;
 import io.millrace.model.link.LinkSpec;
 import io.millrace.model.record.RecordBatch;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

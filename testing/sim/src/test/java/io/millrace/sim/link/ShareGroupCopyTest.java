@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.client.SiteMember;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.common.Uuid;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.millrace.model.Promise;
 import io.millrace.sim.client.Outcome;
 import io.millrace.sim.client.RequestRouter;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import io.millrace.sim.host.Host;
 import io.millrace.sim.workload.SimKafkaClient;
 import java.util.List;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.millrace.metadata.image.ConfigResource;
 import io.millrace.model.link.LinkRequest.Repair;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.ElectionType;

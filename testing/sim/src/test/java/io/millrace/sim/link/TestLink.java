@@ -18,6 +18,8 @@ import io.millrace.model.link.NamePatterns;
 import io.millrace.model.link.PartitionStatus;
 import io.millrace.model.link.SourceConfig;
 import io.millrace.model.link.Trouble;
+import io.millrace.sim.cluster.TestSite;
+import io.millrace.sim.cluster.TestSites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -356,7 +356,7 @@ class LogRegressionTest {
                 append(log, i, 100);
                 if (i % 80 != 79) continue;
                 clock.advance(6_000);
-                log.flushIfIdle();
+                log.idle().flushIfIdle(false);
                 runFileIo();
                 clock.advance(2_000);
                 runFileIo();

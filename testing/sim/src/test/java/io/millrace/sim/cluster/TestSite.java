@@ -1,6 +1,7 @@
-package io.millrace.sim.link;
+package io.millrace.sim.cluster;
 
 import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.model.link.LinkAnswer;
 import io.millrace.model.link.LinkRequest;
@@ -10,12 +11,12 @@ import io.millrace.model.link.NamePatterns;
 import io.millrace.model.link.SourceConfig;
 import io.millrace.model.record.RecordBatch;
 import io.millrace.replica.Partition;
+import io.millrace.replica.Shard;
 import io.millrace.sim.client.PartitionContents;
 import io.millrace.sim.client.ProducerSession;
 import io.millrace.sim.client.SiteAdmin;
 import io.millrace.sim.client.SiteClient;
 import io.millrace.sim.client.SiteMember;
-import io.millrace.sim.cluster.Site;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -31,17 +32,17 @@ import org.jspecify.annotations.Nullable;
 
 /// One cluster of [TestSites]. Its methods wait for their results, and fail on errors. `client` and `admin` do
 /// neither.
-final class TestSite {
+public final class TestSite {
 
     private static final int PATIENCE_MS = 30_000;
     private static final int TRANSACTION_TIMEOUT_MS = 600_000;
 
-    final Site site;
-    final SiteClient client;
-    final SiteAdmin admin;
+    public final Site site;
+    public final SiteClient client;
+    public final SiteAdmin admin;
     private final TestSites sites;
 
-    TestSite(TestSites sites, Site site) {
+    public TestSite(TestSites sites, Site site) {
         this.sites = sites;
         this.site = site;
         client = new SiteClient(site, PATIENCE_MS);
@@ -49,7 +50,7 @@ final class TestSite {
     }
 
     /// @param settings as `name=value`
-    void createTopic(String name, int partitions, String... settings) {
+    public void createTopic(String name, int partitions, String... settings) {
         var values = Arrays.stream(settings)
                 .map(setting -> setting.split("=", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
@@ -57,95 +58,95 @@ final class TestSite {
     }
 
     /// The answer, which may be a refusal.
-    LinkAnswer ask(LinkRequest request) {
+    public LinkAnswer ask(LinkRequest request) {
         return Objects.requireNonNull(sites.await(admin.link(request)).found(), "no node has answered");
     }
 
-    LinkAnswer run(LinkRequest request) {
+    public LinkAnswer run(LinkRequest request) {
         return sites.ok(admin.link(request));
     }
 
     /// Creates a link for all topics and groups.
-    void link(String name, TestSite source, String prefix) {
+    public void link(String name, TestSite source, String prefix) {
         run(new LinkRequest.Create(
                 name, LinkSpec.of(source.site.bootstrap(), NamePatterns.ALL, prefix), SourceConfig.NONE, false));
     }
 
-    LinkStatus status(String link) {
+    public LinkStatus status(String link) {
         return ((LinkAnswer.Statuses) run(new LinkRequest.Describe(link)))
                 .links()
                 .getFirst();
     }
 
     /// Writes one batch, see [SiteClient#batch], and returns its offset.
-    long write(String topic, int partition, String... records) {
+    public long write(String topic, int partition, String... records) {
         return sites.ok(client.produce(topic, partition, client.batch(records).build(), null))
                 .baseOffset();
     }
 
-    long write(ProducerSession producer, String topic, int partition, String... records) {
+    public long write(ProducerSession producer, String topic, int partition, String... records) {
         return sites.ok(producer.send(client, topic, partition, records)).baseOffset();
     }
 
-    Errors tryWrite(String topic, int partition, String... records) {
+    public Errors tryWrite(String topic, int partition, String... records) {
         return sites.await(
                         client.produce(topic, partition, client.batch(records).build(), null))
                 .error();
     }
 
     /// @param transactionalId null for a producer that is only idempotent
-    ProducerSession producer(@Nullable String transactionalId) {
+    public ProducerSession producer(@Nullable String transactionalId) {
         return sites.ok(ProducerSession.open(client, transactionalId, TRANSACTION_TIMEOUT_MS));
     }
 
-    void endTransaction(ProducerSession producer, boolean isCommit) {
+    public void endTransaction(ProducerSession producer, boolean isCommit) {
         sites.ok(producer.endTransaction(client, isCommit));
     }
 
     /// What a `read_committed` consumer gets.
-    List<String> read(String topic, int partition) {
+    public List<String> read(String topic, int partition) {
         return List.copyOf(contents(topic, partition, IsolationLevel.READ_COMMITTED)
                 .records()
                 .values());
     }
 
-    PartitionContents contents(String topic, int partition, IsolationLevel isolation) {
+    public PartitionContents contents(String topic, int partition, IsolationLevel isolation) {
         return sites.ok(PartitionContents.read(client, topic, partition, isolation));
     }
 
     /// The bytes of all batches, to compare.
-    List<ByteBuffer> batches(String topic, int partition) {
+    public List<ByteBuffer> batches(String topic, int partition) {
         return contents(topic, partition, IsolationLevel.READ_UNCOMMITTED).batches().stream()
                 .map(RecordBatch::bytes)
                 .toList();
     }
 
-    long startOffset(String topic, int partition) {
+    public long startOffset(String topic, int partition) {
         return sites.ok(client.listOffset(topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP))
                 .offset();
     }
 
-    long endOffset(String topic, int partition) {
+    public long endOffset(String topic, int partition) {
         return sites.ok(client.listOffset(topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP))
                 .offset();
     }
 
-    void commit(String group, String topic, int partition, long offset) {
+    public void commit(String group, String topic, int partition, long offset) {
         sites.ok(client.commit(group, topic, partition, offset));
     }
 
     /// -1 if there is none.
-    long committed(String group, String topic, int partition) {
+    public long committed(String group, String topic, int partition) {
         return sites.ok(client.committed(group, topic, partition));
     }
 
     /// A member that gives up each request after some seconds.
-    SiteMember member(SiteMember.Kind kind, String group, String topic) {
+    public SiteMember member(SiteMember.Kind kind, String group, String topic) {
         return new SiteMember(new SiteClient(site, 4_000), kind, group, topic);
     }
 
     /// Waits until a new member is in its group.
-    SiteMember join(SiteMember.Kind kind, String group, String topic) {
+    public SiteMember join(SiteMember.Kind kind, String group, String topic) {
         var member = member(kind, group, topic);
         sites.untilEquals(Errors.NONE, () -> sites.await(member.join()));
         return member;
@@ -153,7 +154,7 @@ final class TestSite {
 
     /// Sends any request once.
     @SuppressWarnings("TypeParameterUnusedInFormals") // the caller knows the response type
-    <R extends ApiMessage> R send(int node, ApiMessage request, int version) {
+    public <R extends ApiMessage> R send(int node, ApiMessage request, int version) {
         var response = new Promise<Optional<R>>();
         client.kafka
                 .loop()
@@ -163,31 +164,36 @@ final class TestSite {
         return sites.await(response).orElseThrow();
     }
 
-    PartitionState partition(String topic, int index) {
+    public PartitionState partition(String topic, int index) {
         return site.image().topic(topic).orElseThrow().partitions().get(index);
     }
 
-    void kill(int node) {
+    public void kill(int node) {
         site.host(node).kill();
     }
 
-    void killAll() {
+    public void killAll() {
         for (int node = 1; node <= site.size(); node++) kill(node);
     }
 
     /// Starts the nodes that are down, and waits until all are ready.
-    void restart() {
+    public void restart() {
         site.start();
         sites.until("all nodes are ready", site::isReady);
     }
 
     /// Runs `action` on the event loop of a partition's leader.
-    void onLeader(String topic, int index, Consumer<Partition> action) {
+    public void onLeader(String topic, int index, Consumer<Partition> action) {
         int leader = partition(topic, index).leader();
-        var replica = Objects.requireNonNull(site.replicas(topic, index).get(leader));
-        var loops = Objects.requireNonNull(site.host(leader).process()).loops();
-        loops.get(Math.floorMod(replica.topicId().hashCode() + index, loops.size()))
-                .execute(() -> action.accept(replica));
+        var id = new PartitionId(site.image().topic(topic).orElseThrow().id(), index);
+        var shard = site.shard(leader, id);
+        var done = new Promise<Boolean>();
+        shard.loop()
+                .execute(() -> shard.find(id.topicId(), index).thenAccept(found -> {
+                    action.accept(((Shard.LookupResult.Local) found).partition());
+                    done.complete(true);
+                }));
+        sites.await(done);
         sites.runFor(10);
     }
 }

@@ -1,11 +1,10 @@
-package io.millrace.sim.link;
+package io.millrace.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.model.Promise;
 import io.millrace.sim.client.Outcome;
 import io.millrace.sim.client.Timeline;
-import io.millrace.sim.cluster.Site;
 import io.millrace.sim.host.SimulationContext;
 import io.millrace.sim.host.WideAreaNetwork;
 import java.util.ArrayList;
@@ -20,7 +19,7 @@ import java.util.function.Supplier;
 
 /// Simulated clusters without random faults, for tests that go step by step. Time passes only while a test waits.
 /// `-Dsim.trace=true` prints the events.
-final class TestSites {
+public final class TestSites {
 
     private static final int TIMEOUT_MS = 60_000;
 
@@ -29,18 +28,18 @@ final class TestSites {
     private final Timeline timeline;
     private final List<Site> sites = new ArrayList<>();
 
-    TestSites(long seed) {
+    public TestSites(long seed) {
         random = new SplittableRandom(seed);
         first = new SimulationContext(random.split(), Boolean.getBoolean("sim.trace") ? System.out::println : null);
         timeline = new Timeline(first.eventQueue());
     }
 
-    TestSite start(int nodes) {
+    public TestSite start(int nodes) {
         return start(nodes, Map.of());
     }
 
     /// Starts another cluster, with two event loops on each node.
-    TestSite start(int nodes, Map<String, String> serverSettings) {
+    public TestSite start(int nodes, Map<String, String> serverSettings) {
         var simulation = sites.isEmpty() ? first : first.newSite(random.split());
         simulation.endDiskStalls();
         var site = new Site(simulation, nodes, 2, serverSettings, random.split());
@@ -54,12 +53,12 @@ final class TestSites {
     }
 
     /// Cuts the network between two clusters. Their own clients still reach them.
-    void cut(TestSite one, TestSite other) {
+    public void cut(TestSite one, TestSite other) {
         cutOneWay(one, other);
         cutOneWay(other, one);
     }
 
-    void cutOneWay(TestSite from, TestSite to) {
+    public void cutOneWay(TestSite from, TestSite to) {
         first.wideArea()
                 .cut(
                         from.site.simulation().site(),
@@ -69,36 +68,36 @@ final class TestSites {
     }
 
     /// Ends all cuts, also those within clusters.
-    void heal() {
+    public void heal() {
         first.wideArea().heal();
         sites.forEach(site -> site.simulation().network().heal());
     }
 
-    long nowMs() {
+    public long nowMs() {
         return timeline.nowMs();
     }
 
-    void runFor(long ms) {
+    public void runFor(long ms) {
         sites.getFirst().watchLogs(() -> timeline.runFor(ms));
     }
 
-    <T> T await(Promise<T> promise) {
+    public <T> T await(Promise<T> promise) {
         sites.getFirst().watchLogs(() -> timeline.await(promise));
         return promise.value();
     }
 
     /// Waits for a request that must succeed.
-    <T> T ok(Promise<Outcome<T>> promise) {
+    public <T> T ok(Promise<Outcome<T>> promise) {
         return await(promise).value();
     }
 
     /// Waits for up to a minute. The condition may send requests.
-    void until(String what, BooleanSupplier condition) {
+    public void until(String what, BooleanSupplier condition) {
         sites.getFirst().watchLogs(() -> assertTrue(timeline.runUntil(TIMEOUT_MS, condition), what));
     }
 
     /// Waits for a value that meets the condition, and returns it. A failure shows the last value.
-    <T> T until(Supplier<T> actual, Predicate<T> condition) {
+    public <T> T until(Supplier<T> actual, Predicate<T> condition) {
         var last = new AtomicReference<T>();
         sites.getFirst()
                 .watchLogs(() -> assertTrue(
@@ -107,7 +106,7 @@ final class TestSites {
         return Objects.requireNonNull(last.get());
     }
 
-    <T> void untilEquals(T expected, Supplier<T> actual) {
+    public <T> void untilEquals(T expected, Supplier<T> actual) {
         until(actual, expected::equals);
     }
 }

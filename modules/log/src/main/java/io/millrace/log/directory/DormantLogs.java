@@ -1,0 +1,95 @@
+package io.millrace.log.directory;
+
+import io.millrace.log.Log;
+import io.millrace.log.index.RunningChecksum;
+import io.millrace.log.scrub.LogScrubber;
+import io.millrace.logdir.LogDirContext;
+import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.LogSummary;
+import io.millrace.logdir.PartitionName;
+import io.millrace.logdir.PostponedReplay;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Closes the logs of one log directory that go dormant, and recognises them after a start. Any thread; the methods
+/// block.
+///
+/// Invariant: a summary counts after a start only if the segments and the checkpoints are as they were when it was
+/// taken. So waking a log writes nothing, and a partition directory that is lost or has returned in an earlier state
+/// is recovered like any other.
+public final class DormantLogs {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DormantLogs.class);
+
+    private final LogDirContext logDir;
+    private final LogRegistry registry;
+    private final LogOpener opener;
+    private final LogScrubber scrubber;
+
+    DormantLogs(LogDirContext logDir, LogRegistry registry, LogOpener opener, LogScrubber scrubber) {
+        this.opener = opener;
+        this.logDir = logDir;
+        this.registry = registry;
+        this.scrubber = scrubber;
+    }
+
+    /// Closes a flushed log, in [LogDirectory#runBlocking].
+    public void close(Log log, LogSummary summary) throws IOException {
+        log.lifecycle().closeAsDormant(summary, fingerprint(log.topicId(), log.dir()));
+        onDormant(log.name(), summary);
+    }
+
+    /// The summary of a log that need not be opened; null if there is none, or if that is not certain.
+    @Nullable
+    LogSummary find(Uuid topicId, PartitionName name) {
+        var entry = logDir.checkpoints().dormantEntry(name);
+        if (entry == null || logDir.health().failure() != null || isInUse(topicId, name)) return null;
+        try {
+            if (fingerprint(topicId, pathOf(name)) != entry.fingerprint()) return null;
+        } catch (IOException e) {
+            LOG.debug("{} cannot be compared with its summary; opening it reports the reason", name, e);
+            return null;
+        }
+        opener.onFoundDormant(name);
+        onDormant(name, entry.summary());
+        return entry.summary();
+    }
+
+    private void onDormant(PartitionName name, LogSummary summary) {
+        if (!summary.oldest().isClosed()) scrubber.forget(name);
+    }
+
+    /// Whether a partition certainly has nothing here. A log that was lost has left offsets in the checkpoints, or
+    /// records in the write-ahead log.
+    boolean isUnknown(Uuid topicId, PartitionName name) {
+        return !isInUse(topicId, name)
+                && !logDir.checkpoints().contains(name)
+                && !logDir.disk().exists(pathOf(name));
+    }
+
+    private boolean isInUse(Uuid topicId, PartitionName name) {
+        return registry.find(name, topicId) != null || PostponedReplay.exists(logDir, topicId, name);
+    }
+
+    private Path pathOf(PartitionName name) {
+        return logDir.path().resolve(name.directoryName());
+    }
+
+    /// A hash of the names in a partition directory, and of the sizes and modification times of its segments.
+    private long fingerprint(Uuid topicId, Path dir) throws IOException {
+        var disk = logDir.disk();
+        long hash = topicId.getMostSignificantBits() ^ topicId.getLeastSignificantBits();
+        for (var file : disk.list(dir)) {
+            if (file.endsWith(LogFileNames.DELETED_SUFFIX) || file.startsWith(LogFileNames.APPEND_TIME_CHECKPOINT))
+                continue;
+            hash = RunningChecksum.add(hash, file.hashCode(), file.length());
+            if (file.endsWith(LogFileNames.LOG_SUFFIX))
+                hash = RunningChecksum.add(hash, disk.sizeBytes(dir.resolve(file)), disk.modifiedMs(dir.resolve(file)));
+        }
+        return hash;
+    }
+}

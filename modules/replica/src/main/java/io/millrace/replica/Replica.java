@@ -1,0 +1,64 @@
+package io.millrace.replica;
+
+import io.millrace.metadata.image.PartitionState;
+import io.millrace.model.PartitionId;
+import java.nio.file.Path;
+import org.apache.kafka.common.protocol.Errors;
+
+/// What is known of a replica on this node, whether its log is open or not. Asking wakes nothing. Belongs to the
+/// shard's loop.
+public sealed interface Replica permits Partition, DormantReplica {
+
+    PartitionId id();
+
+    String topic();
+
+    PartitionState state();
+
+    /// Whether this node leads the partition, and its log can be used.
+    boolean isLeader();
+
+    /// NONE when this node serves readers as the leader in `leaderEpoch` (-1: any), else the error for the
+    /// response.
+    Errors checkLeaderEpoch(int leaderEpoch);
+
+    /// Whether this node serves readers without a quorum: as the leader, or in place of one that has stopped.
+    boolean servesWithoutQuorum();
+
+    /// Whether this node leads, and its high watermark certainly covers every committed record: those of earlier
+    /// leaders too, and no later leader can have been elected without this node knowing. Otherwise the latest
+    /// offset must not be reported (KIP-207).
+    boolean hasAllCommittedRecords();
+
+    /// Whether a follower has the records from `offset` on, or its log ends there, as far as this leader knows.
+    boolean replicaHasOffset(int node, long offset);
+
+    /// Runs `listener` once, on this loop, when there may be more for a consumer or the replica's role changes, unless
+    /// [#removeListener] is called first.
+    void addListener(Runnable listener);
+
+    void removeListener(Runnable listener);
+
+    /// The first offset that is not deleted, in either tier.
+    long logStartOffset();
+
+    /// The last stable offset: the first record of the earliest transaction that is open or whose marker is not
+    /// committed; without any, the high watermark. Goes back only when the log is truncated.
+    long lastStableOffset();
+
+    long highWatermark();
+
+    long logEndOffset();
+
+    /// Bytes on this node's disk.
+    long sizeBytes();
+
+    /// The log directory that the partition is in.
+    Path logDir();
+
+    /// Whether the disk takes more records. For internal topics, a part of it is reserved.
+    boolean takesRecords();
+
+    /// Which records are in the object store, and which in the local log.
+    ReplicaTiers tiers();
+}

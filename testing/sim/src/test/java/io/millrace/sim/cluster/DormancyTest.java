@@ -1,0 +1,282 @@
+package io.millrace.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.millrace.logdir.LogFileNames;
+import io.millrace.logdir.OffsetCheckpoints;
+import io.millrace.model.PartitionId;
+import io.millrace.model.Promise;
+import io.millrace.replica.DormantReplica;
+import io.millrace.replica.Replica;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/// Dormant partitions on three simulated nodes, one situation at a time.
+class DormancyTest {
+
+    private static final String TOPIC = "orders";
+    private static final Path DIR = ClusterNode.DATA_DIR.resolve(TOPIC + "-0");
+
+    private final TestSites sites = new TestSites(1);
+    private final TestSite cluster =
+            sites.start(3, Map.of("partition.idle.ms", "200", "log.scrub.interval.ms", "20000"));
+    private final Site site = cluster.site;
+
+    @Test
+    void filesComeWithTheFirstRecord() {
+        cluster.createTopic(TOPIC, 1);
+        assertEquals(List.of(), cluster.read(TOPIC, 0));
+        restart(leader());
+        awaitInSync();
+        assertTrue(nodes().noneMatch(node -> site.host(node).disk().hasDirectory(DIR)));
+
+        cluster.write(TOPIC, 0, "a");
+
+        assertTrue(nodes().allMatch(node -> site.host(node).disk().hasDirectory(DIR)));
+    }
+
+    @Test
+    void aDormantLogHasNoOpenFileAndNoLineInTheCheckpoints() {
+        createDormant();
+        nodes().forEach(node -> {
+            var disk = site.host(node).disk();
+            assertTrue(disk.openFiles().stream().noneMatch(file -> file.startsWith(DIR)));
+            var bytes =
+                    Objects.requireNonNull(disk.peek(ClusterNode.DATA_DIR.resolve(OffsetCheckpoints.HIGH_WATERMARKS)));
+            assertFalse(StandardCharsets.UTF_8.decode(bytes).toString().contains(TOPIC));
+        });
+        assertEquals(List.of("a", "b"), cluster.read(TOPIC, 0));
+    }
+
+    @Test
+    void aConsumerAtTheEndWakesNothingAndGetsTheNextRecordAtOnce() {
+        createDormant();
+        var before = replica(leader());
+        var position = new FetchRequestData.FetchPartition().setFetchOffset(2).setPartitionMaxBytes(1_000);
+        var request = new FetchRequestData()
+                .setMaxWaitMs(20_000)
+                .setMinBytes(1)
+                .setTopics(List.of(new FetchRequestData.FetchTopic()
+                        .setTopicId(id().topicId())
+                        .setPartitions(List.of(position))));
+        var consumer = site.newClient();
+        var fetched = new Promise<Optional<FetchResponseData>>();
+        consumer.loop()
+                .execute(() -> consumer.<FetchResponseData>send(consumer.node(leader()), request, 18, 30_000)
+                        .thenAccept(fetched::complete));
+        assertEquals(2, cluster.endOffset(TOPIC, 0));
+        sites.runFor(1_000);
+        assertSame(before, replica(leader()));
+
+        long startMs = sites.nowMs();
+        cluster.write(TOPIC, 0, "c");
+
+        assertEquals(
+                3,
+                sites.await(fetched)
+                        .orElseThrow()
+                        .responses()
+                        .getFirst()
+                        .partitions()
+                        .getFirst()
+                        .highWatermark());
+        assertTrue(sites.nowMs() - startMs < 400, "no timer is waited for");
+    }
+
+    @Test
+    void failoverAndRejoinOpenNoLog() {
+        createDormant();
+        int old = leader();
+        var other = replica(old % 3 + 1);
+
+        restart(old);
+        awaitInSync();
+
+        assertNotEquals(old, leader());
+        assertEquals(2, cluster.endOffset(TOPIC, 0));
+        assertSame(other, replica(old % 3 + 1));
+        assertInstanceOf(DormantReplica.class, replica(old));
+    }
+
+    @Test
+    void aFollowerThatHasMissedRecordsCatchesUpBeforeItRejoins() {
+        createDormant();
+        int follower = leader() % 3 + 1;
+        cluster.kill(follower);
+        cluster.write(TOPIC, 0, "c");
+        awaitDormant();
+
+        cluster.restart();
+        awaitInSync();
+
+        assertEquals(3, Objects.requireNonNull(replica(follower)).logEndOffset());
+    }
+
+    @Test
+    void aPartitionDirectoryFromASnapshotIsNotTakenForItsSummary() {
+        createDormant();
+        int follower = leader() % 3 + 1;
+        var snapshot = site.host(follower).disk().snapshot();
+        cluster.write(TOPIC, 0, "c");
+        awaitDormant();
+        cluster.kill(follower);
+        site.host(follower).disk().restore(DIR, snapshot);
+
+        cluster.restart();
+        awaitInSync();
+
+        assertEquals(records(leader()), records(follower));
+    }
+
+    @Test
+    void aLeaderThatHasLostItsFilesWhileDormantUsesNoOffsetAgain() throws IOException {
+        createDormant();
+        int old = leader();
+        var disk = site.host(old).disk();
+        for (var file : disk.filesBelow(DIR)) disk.delete(file);
+        disk.delete(DIR);
+
+        assertEquals(List.of("a", "b"), cluster.read(TOPIC, 0));
+
+        assertEquals(2, cluster.write(TOPIC, 0, "c"));
+        sites.until("the replica is restored", () -> records(leader()).equals(records(old)));
+    }
+
+    @Test
+    void aTopicThatIsCreatedAgainHasNothingOfItsDormantPredecessor() {
+        createDormant();
+        sites.ok(cluster.admin.deleteTopic(TOPIC));
+        cluster.createTopic(TOPIC, 1);
+        assertEquals(0, cluster.write(TOPIC, 0, "c"));
+
+        nodes().forEach(node -> site.host(node).losePower());
+        cluster.restart();
+
+        assertEquals(List.of("c"), cluster.read(TOPIC, 0));
+    }
+
+    @Test
+    void deletedRecordsStayDeletedAfterAPowerFailure() {
+        createDormant();
+        sites.ok(cluster.admin.deleteRecords(TOPIC, 0, 1));
+        awaitDormant();
+
+        nodes().forEach(node -> site.host(node).losePower());
+        cluster.restart();
+
+        assertEquals(1, cluster.startOffset(TOPIC, 0));
+        assertEquals(List.of("b"), cluster.read(TOPIC, 0));
+    }
+
+    @Test
+    void retentionReachesADormantPartitionAfterAFailover() {
+        createDormant("retention.ms=15000");
+        restart(leader());
+        assertEquals(0, cluster.startOffset(TOPIC, 0));
+
+        sites.until(
+                "all replicas are empty",
+                () -> nodes().allMatch(
+                                node -> replica(node) instanceof DormantReplica dormant && dormant.sizeBytes() == 0));
+
+        assertEquals(2, cluster.startOffset(TOPIC, 0));
+    }
+
+    @Test
+    void compactionReachesADormantPartition() {
+        cluster.createTopic(TOPIC, 1, "cleanup.policy=compact", "max.compaction.lag.ms=10000");
+        for (var value : List.of("k=1", "k=2", "k=3")) cluster.write(TOPIC, 0, value);
+        awaitDormant();
+        long before = Objects.requireNonNull(replica(1)).sizeBytes();
+
+        sites.until(
+                "all replicas are compacted",
+                () -> nodes().allMatch(node ->
+                        replica(node) instanceof DormantReplica dormant && dormant.sizeBytes() < before));
+
+        assertEquals(List.of("k=3"), cluster.read(TOPIC, 0));
+    }
+
+    @Test
+    void scrubbingRepairsADormantReplica() throws IOException {
+        createDormant("segment.ms=1000");
+        cluster.write(TOPIC, 0, "c");
+        sites.runFor(15_000);
+        awaitDormant();
+        int follower = leader() % 3 + 1;
+        var intact = records(follower);
+
+        site.host(follower).disk().flipBit(LogFileNames.of(DIR, 0, LogFileNames.LOG_SUFFIX), 65, 1);
+
+        assertNotEquals(intact, records(follower));
+        sites.untilEquals(intact, () -> records(follower));
+    }
+
+    private void createDormant(String... settings) {
+        cluster.createTopic(TOPIC, 1, settings);
+        cluster.write(TOPIC, 0, "a");
+        cluster.write(TOPIC, 0, "b");
+        awaitDormant();
+    }
+
+    /// Also waits for the checkpoints.
+    private void awaitDormant() {
+        sites.until(
+                "all replicas are dormant",
+                () -> nodes().filter(site::isReady).allMatch(node -> replica(node) instanceof DormantReplica));
+        sites.runFor(2_000);
+    }
+
+    private void awaitInSync() {
+        sites.untilEquals(3, () -> cluster.partition(TOPIC, 0).inSync().size());
+    }
+
+    private void restart(int node) {
+        cluster.kill(node);
+        sites.until(
+                "it is out of sync", () -> !cluster.partition(TOPIC, 0).inSync().contains(node));
+        cluster.restart();
+    }
+
+    /// The bytes of all segments on a node.
+    private String records(int node) {
+        var disk = site.host(node).disk();
+        return disk.filesBelow(DIR).stream()
+                .filter(file -> file.toString().endsWith(LogFileNames.LOG_SUFFIX))
+                .sorted()
+                .map(file -> StandardCharsets.ISO_8859_1.decode(Objects.requireNonNull(disk.peek(file))))
+                .collect(Collectors.joining());
+    }
+
+    private @Nullable Replica replica(int node) {
+        return site.shard(node, id()).replica(id().topicId(), 0);
+    }
+
+    private PartitionId id() {
+        return new PartitionId(site.image().topic(TOPIC).orElseThrow().id(), 0);
+    }
+
+    private int leader() {
+        return cluster.partition(TOPIC, 0).leader();
+    }
+
+    private static IntStream nodes() {
+        return IntStream.rangeClosed(1, 3);
+    }
+}
