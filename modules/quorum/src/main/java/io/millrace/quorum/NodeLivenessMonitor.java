@@ -21,6 +21,7 @@ import io.millrace.quorum.QuorumMessages.HeartbeatResponse;
 import io.millrace.quorum.QuorumMessages.HeartbeatResult;
 import io.millrace.rpc.RpcResult;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -74,6 +75,9 @@ final class NodeLivenessMonitor {
 
     /// The silent and the fenced nodes to which a connection is being attempted.
     private final Set<Integer> contactedNodes = new TreeSet<>();
+
+    /// The last command about each node, until it has its response.
+    private final Map<Integer, ControllerCommand> pendingCommands = new HashMap<>();
 
     private boolean isStopped;
 
@@ -237,7 +241,8 @@ final class NodeLivenessMonitor {
     private void updateState(Node node, HeartbeatRequest heartbeat) {
         var logDir = heartbeat.logDir();
         if (logDir == null) {
-            if (node.isFenced() && heartbeat.isReady()) decide(new ActivateNode(node.id(), node.incarnation()));
+            if (node.isFenced() && heartbeat.isReady())
+                decideOnce(node, new ActivateNode(node.id(), node.incarnation()));
         } else if (logDir.state() == LogDirStatus.State.FAILED) {
             if (!node.isFenced()) fence(node, "reports that " + logDir.reason());
         } else {
@@ -245,7 +250,7 @@ final class NodeLivenessMonitor {
                     .noneMatch(other -> other.isActive() && other.id() != node.id());
             boolean mayLead = heartbeat.isReady() && (logDir.isWritable() || isNeeded);
             boolean mustActivate = mayLead ? !node.isActive() : heartbeat.isReady() && node.isFenced();
-            if (mustActivate) decide(new ActivateNode(node.id(), node.incarnation()));
+            if (mustActivate) decideOnce(node, new ActivateNode(node.id(), node.incarnation()));
             if (!mayLead && (mustActivate || node.isActive())) resign(node, logDir);
         }
     }
@@ -253,7 +258,7 @@ final class NodeLivenessMonitor {
     private void resign(Node node, LogDirStatus logDir) {
         if (!logDir.isWritable())
             LOG.warn("node {} leads only what no other node can lead: {}", node.id(), logDir.reason());
-        decide(new ResignNode(node.id(), node.incarnation(), logDir.isWritable()));
+        decideOnce(node, new ResignNode(node.id(), node.incarnation(), logDir.isWritable()));
     }
 
     /// A connection over which the node sent heartbeats has closed.
@@ -272,13 +277,21 @@ final class NodeLivenessMonitor {
 
     private void fence(Node node, String why) {
         LOG.warn("fencing node {}, which {}: other replicas take over its leaderships", node.id(), why);
-        decide(new FenceNode(node.id(), node.incarnation(), why));
+        decideOnce(node, new FenceNode(node.id(), node.incarnation(), why));
+    }
+
+    /// Every tick or heartbeat asks for the same change until it is committed. With many nodes, the repetitions would
+    /// overload the controller.
+    private void decideOnce(Node node, ControllerCommand command) {
+        if (!command.equals(pendingCommands.put(node.id(), command))) decide(command);
     }
 
     private void decide(ControllerCommand command) {
-        controller.tryDecide(command, response -> {
+        boolean isAccepted = controller.tryDecide(command, response -> {
+            pendingCommands.values().remove(command);
             if (response instanceof Refused(var code, var message))
                 LOG.info("{} was refused: {} {}", command, code, message);
         });
+        if (!isAccepted) pendingCommands.values().remove(command);
     }
 }
