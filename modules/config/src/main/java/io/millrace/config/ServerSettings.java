@@ -34,7 +34,8 @@ public final class ServerSettings {
 
     /// Not a Kafka setting.
     public static final ConfigKey<Boolean> CHANGE_ROLES = ConfigKey.ofBoolean("process.roles.change", false)
-            .doc("Whether process.roles also changes the roles of a node that has been started before.");
+            .doc("Whether process.roles also changes the roles of a node that has been started before, and"
+                    + " makes a broker in a cluster without dedicated controllers.");
 
     public static final ConfigKey<List<String>> LOG_DIRS = ConfigKey.ofList("log.dirs", "")
             .doc("The log directories, one for each disk. The first is the data directory: it also has the"

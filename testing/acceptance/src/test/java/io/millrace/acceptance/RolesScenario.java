@@ -80,6 +80,13 @@ class RolesScenario {
         assertEquals(written, node(1).values("orders"));
     }
 
+    @Test
+    void threeNodesThatAllSayBrokerAreThreeVoters() {
+        for (int i = 0; i < 3; i++) start("broker", 1);
+        awaitVoters(1, "1,2,3");
+        assertTrue(node(3).process().transcript().contains("the cluster has no dedicated controller"));
+    }
+
     private void start(String roles, int member) {
         var settings =
                 Map.of("process.roles", roles, "object.store.url", store.toUri().toString());

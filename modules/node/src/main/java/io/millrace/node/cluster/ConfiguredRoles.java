@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// The roles that the settings of this process ask for. Older releases ignore `process.roles`, so a registered node
-/// may have any value there: it applies only if the operator confirms it.
+/// may have any value there: it applies only if the operator confirms it. So does `broker` on a new node of a
+/// cluster without dedicated controllers: all its nodes may say that, and some of them have to vote.
 ///
 /// @param names     the items of `process.roles`
 /// @param mayChange `process.roles.change`
@@ -30,8 +31,13 @@ record ConfiguredRoles(List<String> names, boolean mayChange) {
     /// refuses the registration as stale.
     RegisterNode addTo(RegisterNode command, ClusterImage image) {
         boolean applies = image.level().includes(ClusterLevel.LARGE_CLUSTERS)
-                && (mayChange || image.node(command.id()).isEmpty());
+                && (mayChange || (image.node(command.id()).isEmpty() && !isBrokerWithoutControllers(image)));
         return applies ? NodeRoles.of(names).map(command::withRoles).orElse(command) : command;
+    }
+
+    private boolean isBrokerWithoutControllers(ClusterImage image) {
+        return NodeRoles.of(names).equals(Optional.of(NodeRoles.BROKER))
+                && image.nodes().stream().allMatch(node -> node.roles().isBroker());
     }
 
     /// Why the registered node has other roles than these, and how to change them; empty if it has these roles.
@@ -48,10 +54,11 @@ record ConfiguredRoles(List<String> names, boolean mayChange) {
                                         .orElse("the roles are broker and controller")));
     }
 
-    private static String remedy(ClusterImage image, int node, NodeRoles wanted) {
+    private String remedy(ClusterImage image, int node, NodeRoles wanted) {
         var before = RoleRules.findObstacle(image, node, wanted)
                 .map(obstacle -> obstacle + ", then")
                 .orElse("to change its roles,");
-        return before + " start it with --set process.roles.change=true";
+        var reason = isBrokerWithoutControllers(image) ? "the cluster has no dedicated controller; " : "";
+        return reason + before + " start it with --set process.roles.change=true";
     }
 }

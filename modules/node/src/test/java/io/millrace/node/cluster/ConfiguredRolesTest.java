@@ -59,4 +59,18 @@ class ConfiguredRolesTest {
         assertEquals(NEW, roles.addTo(NEW, UPGRADED));
         assertTrue(roles.explainDifference(UPGRADED, 1).isPresent());
     }
+
+    /// Otherwise a cluster whose settings all say `broker` would have one voter.
+    @Test
+    void aNewBrokerMayVoteUnlessTheClusterHasADedicatedControllerOrTheOperatorConfirms() {
+        var roles = roles("broker", false);
+        assertEquals(NEW, roles.addTo(NEW, UPGRADED));
+        assertTrue(roles.explainDifference(UPGRADED, 1).orElseThrow().contains("no dedicated controller"));
+
+        var controller = new Node(3, ID, ID, "", List.of(), NodeState.ACTIVE).withRoles(NodeRoles.CONTROLLER);
+        var withController = UPGRADED.after(List.of(new NodeRegistered(controller)), 2);
+        assertEquals(NodeRoles.BROKER, roles.addTo(NEW, withController).roles());
+        assertEquals(
+                NodeRoles.BROKER, roles("broker", true).addTo(NEW, UPGRADED).roles());
+    }
 }
