@@ -30,6 +30,7 @@ final class ChunkPool {
     private final Loop loop;
     private final ByteBudget smallBudget;
     private final ByteBudget largeBudget;
+    private final ByteBudget idleBudget;
     private final Runnable onMemoryFreed;
     private final List<ArrayDeque<DirectMemory>> idleBySizeClass = new ArrayList<>();
     private final ConcurrentLinkedQueue<DirectMemory> released = new ConcurrentLinkedQueue<>();
@@ -42,13 +43,13 @@ final class ChunkPool {
     private int position;
     private volatile boolean sharedChunkWanted;
 
-    /// @param smallBudget   for shared chunks that are full, and for bytes saved on the heap
-    /// @param largeBudget   for chunks of single frames
+    /// @param budget        shared with the pools of the other loops
     /// @param onMemoryFreed called, on any thread, when a request for memory that failed may succeed
-    ChunkPool(Loop loop, ByteBudget smallBudget, ByteBudget largeBudget, Runnable onMemoryFreed) {
+    ChunkPool(Loop loop, ReceiveBudget budget, Runnable onMemoryFreed) {
         this.loop = loop;
-        this.smallBudget = smallBudget;
-        this.largeBudget = largeBudget;
+        this.smallBudget = budget.small();
+        this.largeBudget = budget.large();
+        this.idleBudget = budget.idle();
         this.onMemoryFreed = onMemoryFreed;
         for (int i = 0; i <= sizeClassAbove(MAX_POOLED_BYTES); i++) idleBySizeClass.add(new ArrayDeque<>());
     }
@@ -141,9 +142,10 @@ final class ChunkPool {
         onMemoryFreed.run();
     }
 
-    /// Returns memory to the pool, or frees it if it is too large to be pooled. Any thread.
+    /// Returns memory to the pool, or frees it if it is too large or the pools are full. Any thread.
     void recycle(DirectMemory memory) {
-        if (memory.bytes().capacity() > MAX_POOLED_BYTES) {
+        int bytes = memory.bytes().capacity();
+        if (bytes > MAX_POOLED_BYTES || !idleBudget.tryReserve(bytes)) {
             memory.free();
         } else if (loop.inEventLoop()) {
             store(memory);
@@ -161,6 +163,7 @@ final class ChunkPool {
             while (!pooled.isEmpty() && sizeClassBytes(sizeClass) <= spare) {
                 spare -= sizeClassBytes(sizeClass);
                 idleBytes -= sizeClassBytes(sizeClass);
+                idleBudget.release(sizeClassBytes(sizeClass));
                 pooled.removeFirst().free();
             }
         }
@@ -178,6 +181,7 @@ final class ChunkPool {
         var memory = idleBySizeClass.get(sizeClass).pollLast();
         if (memory == null) return DirectMemory.allocate(sizeClassBytes(sizeClass));
         idleBytes -= sizeClassBytes(sizeClass);
+        idleBudget.release(sizeClassBytes(sizeClass));
         minIdleBytes = Math.min(minIdleBytes, idleBytes);
         memory.bytes().clear();
         return memory;
@@ -190,6 +194,7 @@ final class ChunkPool {
     private void store(DirectMemory memory) {
         int bytes = memory.bytes().capacity();
         if (idleBytes + bytes > MAX_IDLE_BYTES) {
+            idleBudget.release(bytes);
             memory.free();
             return;
         }

@@ -4,10 +4,12 @@ package io.millrace.net;
 ///
 /// @param small for full shared chunks, and for bytes saved on the heap
 /// @param large for chunks of single frames
-record ReceiveBudget(ByteBudget small, ByteBudget large) {
+/// @param idle  for the unused memory that the pools keep; beyond it, memory is freed
+record ReceiveBudget(ByteBudget small, ByteBudget large, ByteBudget idle) {
 
     static ReceiveBudget of(long maxBytes) {
-        return new ReceiveBudget(new ByteBudget(maxBytes / 4), new ByteBudget(maxBytes - maxBytes / 4));
+        return new ReceiveBudget(
+                new ByteBudget(maxBytes / 4), new ByteBudget(maxBytes - maxBytes / 4), new ByteBudget(maxBytes));
     }
 
     /// A pool for `loop` that is charged to this budget.
@@ -16,7 +18,7 @@ record ReceiveBudget(ByteBudget small, ByteBudget large) {
     ChunkPool createPool(Loop loop, Runnable onMemoryFreed) {
         small.addReleaseListener(onMemoryFreed);
         large.addReleaseListener(onMemoryFreed);
-        return new ChunkPool(loop, small, large, onMemoryFreed);
+        return new ChunkPool(loop, this, onMemoryFreed);
     }
 
     long reservedBytes() {

@@ -20,10 +20,11 @@ class ChunkPoolTest {
     private final AtomicInteger notifications = new AtomicInteger();
     private final ByteBudget small = new ByteBudget(SHARED);
     private final ByteBudget large = new ByteBudget(4 << 20);
+    private final ReceiveBudget budget = new ReceiveBudget(small, large, new ByteBudget(2 << 20));
     private final EventLoop loop = new EventLoop(0, () -> 0, new Quiet(), failure -> {
         throw new AssertionError(failure);
     });
-    private final ChunkPool pool = new ChunkPool(loop, small, large, notifications::incrementAndGet);
+    private final ChunkPool pool = new ChunkPool(loop, budget, notifications::incrementAndGet);
 
     @Test
     void theChunkSizeIsLimitedByTheReceivedBytes() {
@@ -40,6 +41,23 @@ class ChunkPoolTest {
                     fitting <= Math.max(total * 1.25 + 1, 16 << 10),
                     () -> received + " of " + total + " -> " + fitting);
         }
+    }
+
+    /// A limit for each loop would exceed the JVM's direct memory on a machine with many cores.
+    @Test
+    void allLoopsShareOneLimitOnIdleMemory() {
+        var other = budget.createPool(loop, () -> {});
+        assertEquals(2 << 20, idleBytesAfterALargeFrame(pool));
+        assertEquals(2 << 20, idleBytesAfterALargeFrame(pool));
+        assertEquals(0, idleBytesAfterALargeFrame(other));
+        pool.trim();
+        assertEquals(2 << 20, idleBytesAfterALargeFrame(other));
+    }
+
+    private static long idleBytesAfterALargeFrame(ChunkPool pool) {
+        Objects.requireNonNull(pool.frameChunk(2 << 20, null)).release();
+        pool.trim();
+        return pool.idleBytes();
     }
 
     @Test
