@@ -16,7 +16,11 @@ record Millrace() implements BrokerKind {
     /// Most nodes run for seconds: optimising their code takes longer than it saves. The nightly tier optimises it.
     private static final String JIT = System.getProperty("tests.jit", "");
 
-    private static final String JVM_OPTIONS = "-ea " + JIT;
+    /// With `-Dacceptance.cores=32`, nodes have the event loops and other threads of a machine with so many cores.
+    private static final String CORES = System.getProperty("acceptance.cores", "");
+
+    private static final String JVM_OPTIONS =
+            "-ea " + JIT + (CORES.isEmpty() ? "" : " -XX:ActiveProcessorCount=" + CORES);
 
     /// `bin/millrace` of the distribution, or of a source checkout.
     static Path launcher() {
