@@ -35,7 +35,7 @@ UNSYNCED = Target("Millrace, no sync", "target-page-cache")
 class Cluster:
     """One node or three. Entering it starts them on empty storage; leaving it stops them and deletes their data."""
 
-    def __init__(self, options, target, nodes=1, settings=(), tls=False, port=PORT):
+    def __init__(self, options, target, nodes=1, settings=(), tls=False, port=PORT, gc_log=False):
         """`settings` are `name=value` and apply only to Millrace."""
         self.options, self.target, self.nodes, self.settings, self.port = options, target, nodes, settings, port
         self.state = tools.SCRATCH / f"state-{port}"
@@ -43,6 +43,8 @@ class Cluster:
         applied = (*settings, *options.millrace_settings) if target.product == "millrace" else ()
         self.environment = dict(os.environ, BENCH_STATE=str(self.state), BENCH_PORT=str(port),
                                 BENCH_SETTINGS=" ".join(applied), BENCH_KEYSTORE=_new_keystore() if tls else "")
+        if gc_log:
+            self.environment["JDK_JAVA_OPTIONS"] = f"-Xlog:async -Xlog:gc,gc+phases:file={self.state}/gc-%p.txt"
 
     def __enter__(self):
         if (self.state / "pids").exists():
@@ -66,11 +68,15 @@ class Cluster:
 
         Returns the seconds from the spawn of the first node until then.
         """
+        self.spawn(*arguments)
+        until(self._is_ready, START_LIMIT_S, "the start", every_s=0.005)
+        return system.age_s(self.pids[0])
+
+    def spawn(self, *arguments):
+        """Starts nodes, without waiting for a record."""
         self._script("start-single" if self.nodes == 1 else "start-cluster3", *arguments)
         self.pids = [int(pid) for pid in (self.state / "pids").read_text().split()]
         self.addresses = (self.state / "bootstrap").read_text().strip().split(",")
-        until(self._is_ready, START_LIMIT_S, "the start", every_s=0.005)
-        return system.age_s(self.pids[0])
 
     def _is_ready(self):
         if self.live_pids != self.pids:
@@ -87,6 +93,9 @@ class Cluster:
     def end(self, index, how=signal.SIGKILL):
         """Sends a signal to a node, and waits until the node has exited."""
         os.kill(self.pids[index], how)
+        self.await_exit(index)
+
+    def await_exit(self, index):
         until(lambda: not system.is_alive(self.pids[index]), 120, "the exit of a node")
 
     def restart_ended_node(self):
@@ -119,6 +128,11 @@ class Cluster:
         with contextlib.closing(HTTPConnection("127.0.0.1", self.http_port(index), timeout=60)) as connection:
             connection.request("GET", "/metrics")
             return float(re.search(rf"^{re.escape(name)} (\S+)", connection.getresponse().read().decode(), re.M)[1])
+
+    def longest_gc_pause_ms(self):
+        """Of the last process of each node. Needs `gc_log`."""
+        logs = "".join((self.state / f"gc-{pid}.txt").read_text() for pid in self.pids)
+        return max(map(float, re.findall(r" Pause .* ([\d.]+)ms$", logs, re.M)), default=0)
 
     def last_error(self):
         """The line of the nodes' logs that is most likely to explain a failure."""

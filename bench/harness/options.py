@@ -11,6 +11,7 @@ class Options:
     only: str | None  # "millrace" or "kafka"
     retries: int
     millrace_settings: tuple[str, ...]
+    partitions: tuple[int, ...]  # the sizes of the table `scale`
 
     def seconds(self, full):
         """The duration of a load that lasts `full` seconds in a full run."""

@@ -7,6 +7,7 @@ from typing import NamedTuple
 PRODUCE, FETCH, LIST_OFFSETS, METADATA, OFFSET_COMMIT, JOIN_GROUP, SYNC_GROUP = 0, 1, 2, 3, 8, 11, 14
 CREATE_TOPICS, DELETE_TOPICS, INCREMENTAL_ALTER_CONFIGS, ALTER_REASSIGNMENTS, DESCRIBE_QUORUM = 19, 20, 44, 45, 55
 NOT_LEADER, TOPIC_ALREADY_EXISTS = 6, 36
+RETRIABLE = 7, 38, 41  # of CreateTopics: a timeout, too few nodes that are up, no controller
 
 
 class Partition(NamedTuple):
@@ -32,6 +33,9 @@ class Connection:
         return self
 
     def __exit__(self, *_):
+        self.close()
+
+    def close(self):
         self.input.close()
         self.socket.close()
 

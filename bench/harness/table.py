@@ -81,7 +81,7 @@ class Limits:
 @dataclass
 class Table:
     title: str
-    columns: list[str]
+    columns: list[str] | None  # None: those that were measured
     steps: list[Step | Limits]
     rows: list[Row]
 
@@ -90,10 +90,11 @@ class Table:
             step.run(options, repetition, results)
 
     def markdown(self, results):
-        lines = [f"## {self.title}", "", _line("Load", "Figure", *self.columns)]
-        lines.append("|---" * (2 + len(self.columns)) + "|")
+        columns = self.columns or list(results.figures)
+        lines = [f"## {self.title}", "", _line("Load", "Figure", *columns)]
+        lines.append("|---" * (2 + len(columns)) + "|")
         for row in self.rows:
-            lines.append(_line(row.label, row.description, *(row.cell(results, column) for column in self.columns)))
+            lines.append(_line(row.label, row.description, *(row.cell(results, column) for column in columns)))
         if (cores := results.max_other_cores()) > load.DISTURBED_CORES:
             lines += ["", f"Other processes, or threads of the kernel, used up to {cores:.1f} cores during a load."]
         for failure in results.failures:

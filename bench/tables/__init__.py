@@ -1,6 +1,6 @@
 """The tables of docs/benchmarks.md, in its order, and that of the README. Each module has one, with its loads."""
 from . import (background, controller, failover, groups, headline, http, links, partitions, produce, read, replication,
-               startup, storage, tools, transactions)
+               scale, startup, storage, tools, transactions)
 
 TABLES = {module.__name__.rpartition(".")[2]: module.TABLE for module in (
     produce, read, replication, failover, partitions, controller, background, transactions, groups, startup, http,
