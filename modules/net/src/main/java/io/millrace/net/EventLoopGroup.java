@@ -59,7 +59,7 @@ public final class EventLoopGroup implements Dialer, AutoCloseable {
 
     private static EventLoopGroup start(int count, int threadCount, Clock clock, NetLimits limits, Metrics metrics) {
         if (count < 1) throw new IllegalArgumentException("at least one loop is needed, not " + count);
-        var shared = SharedNetState.of(limits, metrics);
+        var shared = SharedNetState.of(limits, count, metrics);
         var threads = new ArrayList<LoopThread>();
         try {
             for (int i = 0; i < threadCount; i++) threads.add(new LoopThread(i, clock, shared));

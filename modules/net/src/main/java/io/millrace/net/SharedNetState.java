@@ -26,20 +26,21 @@ record SharedNetState(
         Executor nodeTlsThread,
         ReportedCauses reportedCauses) {
 
-    /// Fixed, because limits for clients must not keep nodes apart. Each other node needs a few connections for each
-    /// event loop, and several nodes may have one address.
-    private static final int MAX_NODE_CONNECTIONS = 20_000;
+    /// Not a setting, because limits for clients must not keep nodes apart. Each other node needs about ten
+    /// connections for each event loop. Several nodes may have one address, which gets half of the limit.
+    private static final int NODE_CONNECTIONS_PER_LOOP = 2_000;
 
-    private static final int MAX_NODE_CONNECTIONS_PER_IP = 10_000;
+    private static final int MIN_NODE_CONNECTION_LIMIT = 20_000;
     private static final long THREAD_IDLE_SECONDS = 10;
 
-    static SharedNetState of(NetLimits limits, Metrics metrics) {
+    static SharedNetState of(NetLimits limits, int loopCount, Metrics metrics) {
+        int nodeConnections = Math.max(MIN_NODE_CONNECTION_LIMIT, NODE_CONNECTIONS_PER_LOOP * loopCount);
         var budgets = new EnumMap<Traffic, ReceiveBudget>(Traffic.class);
         for (var traffic : Traffic.values()) budgets.put(traffic, ReceiveBudget.of(traffic.maxMemoryBytes(limits)));
         var shared = new SharedNetState(
                 limits,
                 new ConnectionQuotas(limits.maxConnections(), limits.maxConnectionsPerIp()),
-                new ConnectionQuotas(MAX_NODE_CONNECTIONS, MAX_NODE_CONNECTIONS_PER_IP),
+                new ConnectionQuotas(nodeConnections, nodeConnections / 2),
                 budgets,
                 new NetMetrics(metrics),
                 startTlsThreads(
