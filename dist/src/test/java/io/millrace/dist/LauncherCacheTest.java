@@ -43,6 +43,15 @@ class LauncherCacheTest {
         assertTrue(cacheOf("version").orElse("none").startsWith(home + "/aot/cli-"));
     }
 
+    /// Packages are not built on the machines that run them.
+    @Test
+    void aCacheServesMachinesOfAllSizes() throws Exception {
+        sandbox.machine(home, 32, 256);
+        prepare();
+        sandbox.machine(home, 1, 1);
+        assertTrue(cacheOf("start").isPresent());
+    }
+
     @Test
     void preparingAgainTrainsNothing() throws Exception {
         prepare();

@@ -155,33 +155,25 @@ class LauncherTest {
         assertTrue(!sandbox.run(home, "start").out().contains("-XX:+UseSerialGC"));
     }
 
-    /// The machine has 32 GiB, and the launcher finds its /proc and /sys in the sandbox.
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             0::/                                  | memory.max                                    | 4294967296 | 512
             0::/system.slice/millrace.service     | system.slice/millrace.service/memory.max      | 4294967296 | 512
             0::/system.slice/millrace.service     | system.slice/millrace.service/memory.high     | 3221225472 | 384
             0::/system.slice/millrace.service     | system.slice/memory.max                       | 4294967296 | 512
-            0::/system.slice/millrace.service     | system.slice/other.service/memory.max         | 4294967296 | 2048
-            0::/system.slice/millrace.service     | system.slice/millrace.service/memory.max      | max        | 2048
+            0::/system.slice/millrace.service     | system.slice/other.service/memory.max         | 4294967296 | 4096
+            0::/system.slice/millrace.service     | system.slice/millrace.service/memory.max      | max        | 4096
             4:cpu,memory:/millrace.service        | memory/millrace.service/memory.limit_in_bytes | 4294967296 | 512
             4:memory:/docker/not-in-the-container | memory/memory.limit_in_bytes                  | 1073741824 | 256
             """)
     void theHeapIsAnEighthOfWhatTheCgroupsAllow(String cgroup, String file, String limit, int mib) throws Exception {
         sandbox.jdk("jdk", "25.0.3");
-        var launcher = home.resolve("bin/millrace");
-        Files.writeString(launcher, Files.readString(launcher).replaceAll("/(proc|sys)/", sandbox.path("root") + "$0"));
-        write("root/proc/meminfo", "MemTotal: 33554432 kB");
-        write("root/proc/self/cgroup", "5:devices:/\n" + cgroup);
-        write("root/sys/fs/cgroup/" + file, limit);
+        sandbox.machine(home, 2, 32);
+        sandbox.write("root/proc/self/cgroup", "5:devices:/\n" + cgroup);
+        sandbox.write("root/sys/fs/cgroup/" + file, limit);
 
         var out = sandbox.run(home, "start").out();
         assertTrue(out.contains("-Xmx" + mib + "m"), out::toString);
-    }
-
-    private void write(String file, String text) throws IOException {
-        Files.createDirectories(sandbox.path(file).getParent());
-        Files.writeString(sandbox.path(file), text + "\n");
     }
 
     /// With the port of a node's JMX agent, every command beside the node would fail.

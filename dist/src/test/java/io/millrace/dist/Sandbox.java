@@ -156,6 +156,21 @@ final class Sandbox {
                 """;
     }
 
+    /// Makes the launcher in `home` see such a machine, and find /proc and /sys below `root` in the sandbox.
+    void machine(Path home, int cores, int memoryGib) throws IOException {
+        installLauncher(home);
+        var launcher = home.resolve("bin/millrace");
+        Files.writeString(launcher, Files.readString(launcher).replaceAll("/(proc|sys)/", path("root") + "$0"));
+        write("root/proc/meminfo", "MemTotal: " + (memoryGib << 20) + " kB");
+        script(path("tools/nproc"), "#!/bin/sh\necho " + cores + "\n");
+    }
+
+    /// Writes a file in the sandbox, with a line break at its end.
+    void write(String file, String text) throws IOException {
+        Files.createDirectories(path(file).getParent());
+        Files.writeString(path(file), text + "\n");
+    }
+
     /// Sets a variable of the runs to come.
     void set(String name, String value) {
         environment.put(name, value);
