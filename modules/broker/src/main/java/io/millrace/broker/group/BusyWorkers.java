@@ -38,6 +38,7 @@ public final class BusyWorkers {
     private final GroupCommandRouter groups;
     private final ShareStateStore states;
     private final Clock clock;
+    private final LockSightings sightings = new LockSightings();
 
     public BusyWorkers(GroupCommandRouter groups, ShareStateStore states, Clock clock) {
         this.groups = groups;
@@ -92,7 +93,7 @@ public final class BusyWorkers {
             var locks = Locks.NONE;
             for (var key : keys) {
                 if (!(results.get(key) instanceof SummaryResult.Found found)) locks = Locks.UNKNOWN;
-                else if (found.lastLock().remainingMs(clock.wallMs()) > 0) return Locks.HELD;
+                else if (sightings.isHeld(found.lastLock(), clock.wallMs(), clock.monotonicNs())) return Locks.HELD;
             }
             return locks;
         });
