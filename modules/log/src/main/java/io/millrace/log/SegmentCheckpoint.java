@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -82,12 +83,15 @@ public final class SegmentCheckpoint {
     private volatile List<Entry> written;
 
     /// Reads the file. If it is missing or corrupt, there are no entries.
-    public SegmentCheckpoint(PartitionDir partitionDir) throws IOException {
+    ///
+    /// @param files the names of the files in the partition directory
+    public SegmentCheckpoint(PartitionDir partitionDir, List<String> files) throws IOException {
         this.disk = partitionDir.disk();
         this.file = partitionDir.file(LogFileNames.SEGMENT_CHECKPOINT);
-        this.written = ChecksummedCheckpointFile.readIfIntact(disk, file, FIELDS).orElse(List.of()).stream()
-                .map(Entry::parse)
-                .toList();
+        var stored = files.contains(LogFileNames.SEGMENT_CHECKPOINT)
+                ? ChecksummedCheckpointFile.readIfIntact(disk, file, FIELDS)
+                : Optional.<List<String[]>>empty();
+        this.written = stored.orElse(List.of()).stream().map(Entry::parse).toList();
         this.captured = written;
     }
 

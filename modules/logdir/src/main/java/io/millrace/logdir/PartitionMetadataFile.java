@@ -67,7 +67,7 @@ public final class PartitionMetadataFile {
     public static void backUp(Disk disk, Path dir, Uuid topicId) throws IOException {
         var backup = backup(dir, topicId);
         try {
-            if (!disk.exists(backup)) disk.openToAppend(backup).close();
+            disk.openToAppend(backup).close();
         } catch (DiskFullException e) {
             LOG.debug("{} is created when the log is opened next", backup, e);
         }
@@ -79,14 +79,18 @@ public final class PartitionMetadataFile {
 
     /// Writes the file again if it certainly named `topicId`: its backup does, or a single byte is wrong. Ids are
     /// random, and never that similar. Otherwise the data would be taken for another topic's.
-    public static void repair(Disk disk, Path dir, Uuid topicId) throws IOException {
+    ///
+    /// @return whether the file names `topicId` now
+    public static boolean repair(Disk disk, Path dir, Uuid topicId) throws IOException {
         var file = dir.resolve(LogFileNames.PARTITION_METADATA);
         var expected = text(topicId).getBytes(StandardCharsets.UTF_8);
         var found = disk.exists(file) ? AtomicTextFile.readBytes(disk, file) : ByteBuffer.allocate(0);
         int differences = 0;
         for (int i = 0; i < expected.length; i++) if (i >= found.limit() || found.get(i) != expected[i]) differences++;
-        if (differences == 0 || (differences > 1 && !disk.exists(backup(dir, topicId)))) return;
+        if (differences == 0) return true;
+        if (differences > 1 && !disk.exists(backup(dir, topicId))) return false;
         LOG.warn("{} was missing or corrupt, and is written again: it belongs to topic {}", file, topicId);
         write(disk, dir, topicId);
+        return true;
     }
 }

@@ -188,15 +188,14 @@ final class LogOpener {
 
     private Log openOrCreate(LogRequest request, Consumer<Log> onClosed) throws IOException {
         var path = logDir.path().resolve(request.name().directoryName());
-        boolean isNew = !logDir.disk().exists(path);
-        if (isNew) createDirectory(request, path);
-        else checkDirectory(request, path);
-        PartitionMetadataFile.backUp(logDir.disk(), path, request.topicId());
+        var files = List.<String>of();
+        if (logDir.disk().exists(path)) files = checkDirectory(request, path);
+        else createDirectory(request, path);
+        if (!files.contains(LogFileNames.TOPIC_ID_PREFIX + request.topicId()))
+            PartitionMetadataFile.backUp(logDir.disk(), path, request.topicId());
         var partitionDir = new PartitionDir(request.name(), request.topicId(), path, logDir);
-        boolean isReplayed = PostponedReplay.finish(partitionDir);
-        var recovered = isNew && !isReplayed && !logDir.checkpoints().contains(request.name())
-                ? LogRecovery.runInNewDirectory(partitionDir, request.config())
-                : LogRecovery.run(partitionDir, request.config(), isPageCacheSuspect);
+        if (PostponedReplay.finish(partitionDir)) files = logDir.disk().list(path);
+        var recovered = LogRecovery.run(partitionDir, request.config(), isPageCacheSuspect, files);
         try {
             groupCommit.completeEarlierTruncation(partitionDir, recovered.durablePoint());
             return new Log(partitionDir, request.config(), recovered, groupCommit, request.loop(), onClosed);
@@ -218,18 +217,21 @@ final class LogOpener {
         logDir.disk().syncDirectory(logDir.path());
     }
 
-    private void checkDirectory(LogRequest request, Path path) throws IOException {
+    /// Makes sure that the directory belongs to the topic, and returns the names of its files.
+    private List<String> checkDirectory(LogRequest request, Path path) throws IOException {
         var disk = logDir.disk();
-        PartitionMetadataFile.repair(disk, path, request.topicId());
-        var storedTopicId = renameIfStray(request.name(), path, request.topicId());
-        boolean hasSegments = disk.isDirectory(path)
-                && disk.list(path).stream().anyMatch(file -> file.endsWith(LogFileNames.LOG_SUFFIX));
+        var storedTopicId = PartitionMetadataFile.repair(disk, path, request.topicId())
+                ? Optional.of(request.topicId())
+                : renameIfStray(request.name(), path, request.topicId());
+        var files = storedTopicId.isPresent() || disk.isDirectory(path) ? disk.list(path) : List.<String>of();
+        boolean hasSegments = files.stream().anyMatch(file -> file.endsWith(LogFileNames.LOG_SUFFIX));
         if (storedTopicId.isEmpty() && hasSegments)
             throw new IOException(path + " has segments but no partition.metadata, so its topic is unknown");
         // an empty directory is left if an earlier log could not be created
         if (storedTopicId.isEmpty()) createDirectory(request, path);
         // a crash may have followed before the file was synced
         else if (!hasSegments) writeTopicId(request, path);
+        return files;
     }
 
     /// Makes sure that a log which begins anew gets nothing of an earlier one of the same partition.

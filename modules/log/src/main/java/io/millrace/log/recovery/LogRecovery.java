@@ -66,24 +66,26 @@ public final class LogRecovery {
         this.quarantine = Quarantine.read(partitionDir, files);
         this.producerStates = new ProducerStateTable(
                 partitionDir.clock(), partitionDir.logDir().producerBudget());
-        this.appendTimes = new AppendTimes(partitionDir);
+        this.appendTimes = new AppendTimes(partitionDir, files);
         this.snapshots = new ProducerSnapshots(partitionDir, files);
         this.epochs = new EpochRecovery(partitionDir);
-        this.segmentCheckpoint = new SegmentCheckpoint(partitionDir);
+        this.segmentCheckpoint = new SegmentCheckpoint(partitionDir, files);
     }
 
     /// Recovers the log in `partitionDir`, or creates it if there is none.
     ///
     /// @param isPageCacheSuspect see `RebootDetector.isPageCacheSuspect`
-    public static RecoveredLog run(PartitionDir partitionDir, LogConfig config, boolean isPageCacheSuspect)
+    /// @param listed             the names of the files in the directory
+    public static RecoveredLog run(
+            PartitionDir partitionDir, LogConfig config, boolean isPageCacheSuspect, List<String> listed)
             throws IOException {
-        new SwapRecovery(partitionDir).run();
+        var files = listed;
+        if (SwapRecovery.isNeeded(files)) {
+            new SwapRecovery(partitionDir).run();
+            files = partitionDir.disk().list(partitionDir.path());
+        }
         while (true) {
-            var recovery = new LogRecovery(
-                    partitionDir,
-                    config,
-                    isPageCacheSuspect,
-                    partitionDir.disk().list(partitionDir.path()));
+            var recovery = new LogRecovery(partitionDir, config, isPageCacheSuspect, files);
             try {
                 return recovery.run();
             } catch (CorruptSegmentException e) {
@@ -91,16 +93,7 @@ public final class LogRecovery {
             } finally {
                 recovery.closeFilesUnlessDone();
             }
-        }
-    }
-
-    /// The same for a directory that was just created, and need not be searched.
-    public static RecoveredLog runInNewDirectory(PartitionDir partitionDir, LogConfig config) throws IOException {
-        var recovery = new LogRecovery(partitionDir, config, false, List.of());
-        try {
-            return recovery.run();
-        } finally {
-            recovery.closeFilesUnlessDone();
+            files = partitionDir.disk().list(partitionDir.path());
         }
     }
 
@@ -388,7 +381,7 @@ public final class LogRecovery {
         if (from >= recoveryPoint) return;
         BatchHeaderReplay.replay(segments, from, recoveryPoint, (segment, batch) -> {
             if (batch.baseOffset() < from) return;
-            if (batch.baseOffset() == segment.baseOffset())
+            if (batch.baseOffset() == segment.baseOffset() && segment.baseOffset() > 0)
                 snapshots.writeIfMissing(producerStates, segment.baseOffset());
             producerStates.onAppended(batch, segment.lastAppendNs());
         });

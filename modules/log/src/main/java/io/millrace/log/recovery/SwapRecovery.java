@@ -26,6 +26,13 @@ final class SwapRecovery {
         this.dir = partitionDir.path();
     }
 
+    /// Whether there is anything to do in a directory with these files.
+    static boolean isNeeded(List<String> files) {
+        return files.stream()
+                .anyMatch(
+                        name -> name.endsWith(LogFileNames.CLEANED_SUFFIX) || name.endsWith(LogFileNames.SWAP_SUFFIX));
+    }
+
     void run() throws IOException {
         for (var name : disk.list(dir)) {
             if (name.endsWith(LogFileNames.CLEANED_SUFFIX)) disk.delete(dir.resolve(name));

@@ -39,15 +39,18 @@ public final class AppendTimes {
     private long latestWriteId;
 
     /// Reads the checkpoint file.
-    public AppendTimes(PartitionDir partitionDir) throws TransientDiskException {
+    ///
+    /// @param files the names of the files in the partition directory
+    public AppendTimes(PartitionDir partitionDir, List<String> files) throws TransientDiskException {
         this.partitionDir = partitionDir;
-        this.checkpointedLines = read(partitionDir);
+        this.checkpointedLines =
+                files.contains(LogFileNames.APPEND_TIME_CHECKPOINT) ? read(partitionDir) : new HashMap<>();
     }
 
     private static Map<Long, Line> read(PartitionDir partitionDir) throws TransientDiskException {
         var file = partitionDir.file(LogFileNames.APPEND_TIME_CHECKPOINT);
         var lines = new HashMap<Long, Line>();
-        if (!partitionDir.disk().exists(file)) return lines;
+
         try {
             for (var fields : ChecksummedCheckpointFile.read(partitionDir.disk(), file, 4)) {
                 var line = new Line(
