@@ -91,9 +91,11 @@ public final class IdleLog {
                 start < end ? log.epochs().epochOf(start) : -1,
                 start < end ? log.epochs().epochOf(end - 1) : -1,
                 log.sizeBytes(),
+                uptimeMsAt(log.lastAppendNs()),
                 new LogSummary.Oldest(
                         oldest.endOffset(),
                         oldest.sizeBytes(),
+                        uptimeMsAt(oldest.firstAppendNs()),
                         uptimeMsAt(oldest.lastAppendNs()),
                         oldest != segments.active()),
                 new LogSummary.Compaction(

@@ -136,7 +136,9 @@ public final class LogLifecycle {
     public void closeAsDormant(LogSummary summary, long fingerprint) throws IOException {
         ensureUsable();
         backgroundSync.cancelRequests();
-        components.appendTimes().writeNow(components.segments().all());
+        // the summary has the times of a single segment
+        if (summary.oldest().isClosed())
+            components.appendTimes().writeNow(components.segments().all());
         tail.onDormant();
         components.partitionDir().checkpoints().onDormant(log.name(), fingerprint, summary);
         finishClosing();

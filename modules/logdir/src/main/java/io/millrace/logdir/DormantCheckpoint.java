@@ -118,6 +118,11 @@ final class DormantCheckpoint {
         return names;
     }
 
+    /// Whether the file has entries that would be wrong after a restart.
+    boolean hasRemovals() {
+        return changes.containsValue(Optional.<DormantEntry>empty());
+    }
+
     /// The next write includes the changes.
     void onWriteFailed() {
         changesInWrite.forEach(changes::putIfAbsent);

@@ -14,6 +14,7 @@ public record LogSummary(
         int firstEpoch,
         int lastEpoch,
         long sizeBytes,
+        long lastAppendMs,
         Oldest oldest,
         Compaction compaction,
         boolean isPlain) {
@@ -23,10 +24,10 @@ public record LogSummary(
 
     /// Of a log that has no files yet.
     public static final LogSummary EMPTY = new LogSummary(
-            new OffsetRange(0, 0), -1, -1, 0, new Oldest(0, 0, 0, false), new Compaction(NEVER, 0), true);
+            new OffsetRange(0, 0), -1, -1, 0, 0, new Oldest(0, 0, 0, 0, false), new Compaction(NEVER, 0), true);
 
     /// The first segment, which retention deletes next.
-    public record Oldest(long endOffset, long sizeBytes, long lastAppendMs, boolean isClosed) {}
+    public record Oldest(long endOffset, long sizeBytes, long firstAppendMs, long lastAppendMs, boolean isClosed) {}
 
     /// When compaction has to look at the log again.
     ///
@@ -41,8 +42,10 @@ public record LogSummary(
             firstEpoch,
             lastEpoch,
             sizeBytes,
+            lastAppendMs,
             oldest.endOffset,
             oldest.sizeBytes,
+            oldest.firstAppendMs,
             oldest.lastAppendMs,
             oldest.isClosed ? 1 : 0,
             compaction.dueMs,
@@ -58,7 +61,8 @@ public record LogSummary(
                 (int) in.get(),
                 (int) in.get(),
                 in.get(),
-                new Oldest(in.get(), in.get(), in.get(), in.get() == 1),
+                in.get(),
+                new Oldest(in.get(), in.get(), in.get(), in.get(), in.get() == 1),
                 new Compaction(in.get(), (int) in.get()),
                 in.get() == 1);
     }

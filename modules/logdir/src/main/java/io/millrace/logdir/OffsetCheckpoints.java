@@ -292,8 +292,11 @@ public final class OffsetCheckpoints {
         } catch (IOException e) {
             synchronized (this) {
                 dormant.onWriteFailed();
+                if (dormant.hasRemovals() || !(e instanceof TransientDiskException)) throw e;
+                LOG.debug("the offsets of dormant logs stay in the other checkpoints for now", e);
+                writeSoon();
+                return;
             }
-            throw e;
         }
         synchronized (this) {
             for (var name : dormant.onWritten()) for (var file : files) file.removeIfDormant(name);

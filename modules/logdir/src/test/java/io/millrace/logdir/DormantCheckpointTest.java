@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.millrace.disk.AtomicTextFile;
 import io.millrace.disk.ChecksummedCheckpointFile;
+import io.millrace.disk.DiskFile;
+import io.millrace.disk.DiskFullException;
 import io.millrace.disk.DiskSpace;
+import io.millrace.disk.ForwardingDisk;
 import io.millrace.disk.ManualFileIoExecutor;
 import io.millrace.disk.MemoryDisk;
 import io.millrace.disk.TestClock;
@@ -31,7 +34,8 @@ class DormantCheckpointTest {
             1,
             2,
             700,
-            new LogSummary.Oldest(5, 400, -20, true),
+            60,
+            new LogSummary.Oldest(5, 400, -30, -20, true),
             new LogSummary.Compaction(9_000, -4),
             false);
 
@@ -67,7 +71,7 @@ class DormantCheckpointTest {
     @Test
     void theFormatStaysAsItIs() throws IOException {
         goDormant(3);
-        var line = "orders 0 3 7 -1 7 -1 -1 42 3 7 1 2 700 5 400 -20 1 9000 -4 0";
+        var line = "orders 0 3 7 -1 7 -1 -1 42 3 7 1 2 700 60 5 400 -30 -20 1 9000 -4 0";
         assertEquals(
                 List.of("1 90f599e3", line + " " + ChecksummedCheckpointFile.checksum(line)),
                 AtomicTextFile.readLines(disk, FILE));
@@ -117,6 +121,22 @@ class DormantCheckpointTest {
                 assertArrayEquals(disk.bytes(FILE), disk.bytes(AtomicTextFile.backupOf(FILE)));
             }
         }
+    }
+
+    @Test
+    void aJournalThatCannotGrowHoldsUpNoOtherCheckpoint() throws IOException {
+        var full = new ForwardingDisk(disk) {
+            @Override
+            public DiskFile openToAppend(Path file) throws IOException {
+                if (file.toString().startsWith(FILE.toString()))
+                    throw new DiskFullException("no space", new IOException());
+                return super.openToAppend(file);
+            }
+        };
+        checkpoints = new OffsetCheckpoints(full, DIR, fileIo, new DiskSpace(DIR, disk, fileIo, 0));
+        goDormant(3);
+        open();
+        assertEquals(3, checkpoints.startOffset(ORDERS));
     }
 
     @Test

@@ -52,8 +52,7 @@ public final class DormantReplica implements Replica {
                 ? leadership.checkEpoch(consumer.leaderEpoch())
                 : checkLeaderEpoch(consumer.leaderEpoch());
         if (error != Errors.NONE) return new ReadResult.Refused(error, -1, -1);
-        boolean hasSameEpoch =
-                consumer.lastEpoch() < 0 || consumer.lastEpoch() == summary().lastEpoch();
+        boolean hasSameEpoch = consumer.lastEpoch() < 0 || isEmpty() || consumer.lastEpoch() == lastEpoch();
         if (offset != logEndOffset() || offset < logStartOffset() || !hasSameEpoch) return null;
         boolean isKnown = hasAllCommittedRecords() || (isFollowing && !servesWithoutQuorum());
         long end = isKnown ? offset : PartitionReader.UNKNOWN_HIGH_WATERMARK;
@@ -64,9 +63,22 @@ public final class DormantReplica implements Replica {
     /// Where the records of a leader epoch end; null if only the log can tell.
     public @Nullable EpochEnd endOfEpoch(int epoch) {
         if (!isLeader() || epoch < 0 || epoch > leadership.epoch()) return null;
-        if (epoch == leadership.epoch() || logEndOffset() == 0) return new EpochEnd(epoch, logEndOffset());
-        int lastEpoch = summary().lastEpoch();
+        if (epoch == leadership.epoch() || isEmpty()) return new EpochEnd(epoch, logEndOffset());
+        int lastEpoch = lastEpoch();
         return lastEpoch >= 0 && epoch >= lastEpoch ? new EpochEnd(lastEpoch, logEndOffset()) : null;
+    }
+
+    /// Whether neither tier has a record, so that there are no epochs to compare.
+    private boolean isEmpty() {
+        return logStartOffset() == logEndOffset();
+    }
+
+    /// The leader epoch of the last record in either tier; -1 if it is unknown.
+    private int lastEpoch() {
+        var objects = tiers.remote().objects();
+        return objects != null && objects.offsets().end() == logEndOffset()
+                ? objects.lastEpoch()
+                : summary().lastEpoch();
     }
 
     /// A follower has fetched: it gets a notice, and the log is opened if the two differ.

@@ -250,6 +250,9 @@ final class PartitionLifecycle {
 
     private void onLogReady(PartitionSlot slot, Log log) {
         var topic = image.get().topic(slot.id.topicId()).orElseThrow();
+        // a partition has no high watermark on the disk if it went dormant with a single replica
+        if (slot.dormant != null && !slot.dormant.leadership().isSingleReplica())
+            log.checkpointHighWatermark(slot.dormant.highWatermark());
         var partition = new Partition(
                 slot.id, slot.topic, log, leadership(topic, slot), config(topic), replication, slot.metrics);
         slot.metrics.registerSize(slot.id.index(), partition.metrics()::sizeBytes);

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
 /// is recovered like any other.
 public final class DormantLogs {
 
+    /// A crash sets the uptime back by less than this.
+    private static final long MAX_LOST_UPTIME_MS = 60_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(DormantLogs.class);
 
     private final LogDirContext logDir;
@@ -48,6 +51,8 @@ public final class DormantLogs {
     LogSummary find(Uuid topicId, PartitionName name) {
         var entry = logDir.checkpoints().dormantEntry(name);
         if (entry == null || logDir.health().failure() != null || isInUse(topicId, name)) return null;
+        // the deadlines of the summary would come far too late if the uptime has begun anew
+        if (entry.summary().lastAppendMs() > logDir.uptimeClock().nowMs() + MAX_LOST_UPTIME_MS) return null;
         try {
             if (fingerprint(topicId, pathOf(name)) != entry.fingerprint()) return null;
         } catch (IOException e) {

@@ -376,8 +376,8 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     private static LogOpenResult runOperation(Log log, BlockingOperation operation) {
-        // [Log#closeWithLogDir] waits for this lock
-        synchronized (log) {
+        // [LogLifecycle#closeWithLogDir] waits for this lock
+        synchronized (log.lifecycle()) {
             try {
                 operation.run(log);
                 return new LogOpenResult.Ready(log);

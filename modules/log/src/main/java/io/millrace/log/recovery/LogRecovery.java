@@ -289,9 +289,9 @@ public final class LogRecovery {
             long end = i + 1 < bases.size() ? bases.get(i + 1) : base;
             var segment = Segment.openExisting(
                     partitionDir.disk(), partitionDir.path(), base, end, config.indexIntervalBytes(), nowNs);
-            appendTimes.restore(segment);
             segments.add(segment);
         }
+        appendTimes.restore(segments);
     }
 
     private void scan() throws IOException {

@@ -35,6 +35,9 @@ public final class AppendTimes {
     private final Map<Long, Line> checkpointedLines;
     private long writtenHash;
 
+    /// Whether some of `checkpointedLines` are not in the file.
+    private boolean lacksLines;
+
     /// Id of the latest write request or cancellation; older requests are void. Guarded by this object.
     private long latestWriteId;
 
@@ -68,12 +71,38 @@ public final class AppendTimes {
         return lines;
     }
 
-    /// Sets the append times of a segment from the checkpoint, if its line is valid.
-    public void restore(Segment segment) {
-        var line = checkpointedLines.get(segment.baseOffset());
-        if (line == null || line.sizeBytes() != segment.sizeBytes()) return;
+    /// Sets the append times of the segments whose lines are valid.
+    public void restore(List<Segment> segments) {
+        addLinesOfSummary(segments);
         var uptimeClock = partitionDir.uptimeClock();
-        segment.setAppendTimes(uptimeClock.monotonicNsAt(line.firstMs()), uptimeClock.monotonicNsAt(line.lastMs()));
+        for (var segment : segments) {
+            var line = checkpointedLines.get(segment.baseOffset());
+            if (line != null && line.sizeBytes() == segment.sizeBytes())
+                segment.setAppendTimes(
+                        uptimeClock.monotonicNsAt(line.firstMs()), uptimeClock.monotonicNsAt(line.lastMs()));
+        }
+    }
+
+    /// A dormant log must not get younger when it wakes. Its summary has the times of the first segment, and a limit
+    /// for
+    /// the others.
+    private void addLinesOfSummary(List<Segment> segments) {
+        var entry = partitionDir.checkpoints().dormantEntry(partitionDir.name());
+        if (entry == null
+                || entry.summary().sizeBytes()
+                        != segments.stream().mapToLong(Segment::sizeBytes).sum()) return;
+        var oldest = entry.summary().oldest();
+        long lastMs = entry.summary().lastAppendMs();
+        for (var segment : segments) {
+            var line = checkpointedLines.get(segment.baseOffset());
+            if (line != null && line.sizeBytes() >= segment.sizeBytes()) continue;
+            checkpointedLines.put(
+                    segment.baseOffset(),
+                    segment == segments.getFirst()
+                            ? new Line(segment.sizeBytes(), oldest.firstAppendMs(), oldest.lastAppendMs())
+                            : new Line(segment.sizeBytes(), lastMs, lastMs));
+            lacksLines = true;
+        }
     }
 
     /// Called when recovery has finished. Segments whose size recovery changed count as appended to just now. If
@@ -94,7 +123,7 @@ public final class AppendTimes {
             deleteFile();
             partitionDir.disk().syncDirectory(partitionDir.path());
         }
-        if (isComplete) writtenHash = hashOf(segments);
+        if (isComplete && !lacksLines) writtenHash = hashOf(segments);
     }
 
     private boolean isLineValid(Segment segment) {

@@ -12,6 +12,8 @@ import io.millrace.logdir.OffsetCheckpoints;
 import io.millrace.model.PartitionId;
 import io.millrace.model.Promise;
 import io.millrace.replica.DormantReplica;
+import io.millrace.replica.ReadContext;
+import io.millrace.replica.ReadResult;
 import io.millrace.replica.Replica;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -196,6 +198,31 @@ class DormancyTest {
                                 node -> replica(node) instanceof DormantReplica dormant && dormant.sizeBytes() == 0));
 
         assertEquals(2, cluster.startOffset(TOPIC, 0));
+    }
+
+    @Test
+    void aDormantLogKeepsItsAgeWithoutItsAppendTimes() throws IOException {
+        long startMs = sites.nowMs();
+        createDormant("retention.ms=20000", "segment.ms=1000");
+        cluster.write(TOPIC, 0, "c");
+        awaitDormant();
+        site.host(leader()).disk().delete(DIR.resolve(LogFileNames.APPEND_TIME_CHECKPOINT));
+
+        sites.untilEquals(3L, () -> cluster.startOffset(TOPIC, 0));
+
+        assertTrue(sites.nowMs() - startMs < 35_000);
+    }
+
+    @Test
+    void anEmptiedPartitionAnswersConsumersThatNameAnEpoch() {
+        createDormant();
+        sites.ok(cluster.admin.deleteRecords(TOPIC, 0, 2));
+        awaitDormant();
+        awaitDormant();
+
+        var replica = assertInstanceOf(DormantReplica.class, replica(leader()));
+
+        assertInstanceOf(ReadResult.Records.class, replica.read(new ReadContext.Consumer(-1, 0, false), 2));
     }
 
     @Test
