@@ -3,5 +3,5 @@ from . import (background, controller, failover, groups, headline, http, links, 
                scale, startup, storage, tools, transactions)
 
 TABLES = {module.__name__.rpartition(".")[2]: module.TABLE for module in (
-    produce, read, replication, failover, partitions, controller, background, transactions, groups, startup, http,
-    storage, links, tools, headline)}
+    produce, read, replication, failover, partitions, scale, controller, background, transactions, groups, startup,
+    http, storage, links, tools, headline)}
