@@ -18,12 +18,14 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,12 +83,23 @@ public final class LocalDisk implements Disk {
 
     @Override
     public boolean exists(Path path) {
-        return !Files.notExists(path);
+        return mayMatch(path, _ -> true);
     }
 
     @Override
     public boolean isDirectory(Path path) {
-        return Files.isDirectory(path) || !(Files.exists(path) || Files.notExists(path));
+        return mayMatch(path, BasicFileAttributes::isDirectory);
+    }
+
+    /// Unlike `Files.notExists`, this creates no exception for a missing file.
+    private static boolean mayMatch(Path path, Predicate<BasicFileAttributes> condition) {
+        try {
+            var attributes = path.getFileSystem().provider().readAttributesIfExists(path, BasicFileAttributes.class);
+            return attributes != null && condition.test(attributes);
+        } catch (IOException e) {
+            LOG.trace("{} cannot be examined; the next access reports why", path, e);
+            return true;
+        }
     }
 
     @Override

@@ -225,6 +225,6 @@ public final class TransactionIndex {
     /// A new segment is created: deletes the file that an earlier one left.
     public void deleteFile() throws IOException {
         clear();
-        disk.delete(path);
+        if (disk.exists(path)) disk.delete(path);
     }
 }

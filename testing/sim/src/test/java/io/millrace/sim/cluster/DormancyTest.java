@@ -210,7 +210,7 @@ class DormancyTest {
 
         sites.untilEquals(3L, () -> cluster.startOffset(TOPIC, 0));
 
-        assertTrue(sites.nowMs() - startMs < 35_000);
+        assertTrue(sites.nowMs() - startMs < 27_000);
     }
 
     @Test
