@@ -33,8 +33,9 @@ public final class FileIoThreads implements FileIoExecutor {
     private static final int MAX_QUEUED_TASKS = 100_000;
 
     /// How many tasks of [#runBlocking] run at the same time. With more, the disk does not do more of them, but
-    /// commits wait longer: with 32, one in a hundred takes 200 ms.
-    static final int MAX_BLOCKING_THREADS = 8;
+    /// commits wait longer: with 32, one in a hundred takes 200 ms. On few cores they would crowd out the event
+    /// loops.
+    static final int MAX_BLOCKING_THREADS = Math.clamp(Runtime.getRuntime().availableProcessors() + 1L, 3, 8);
 
     /// How many tasks of [#runAll] run at the same time. No commit waits for the disk then.
     private static final int MAX_PARALLEL_THREADS = 32;

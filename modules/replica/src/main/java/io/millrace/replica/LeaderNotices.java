@@ -33,6 +33,7 @@ final class LeaderNotices {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final long AWAKE_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long DORMANT_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long RETRY_PER_NOTICE_NS = TimeUnit.MILLISECONDS.toNanos(3);
     private static final Logger LOG = LoggerFactory.getLogger(LeaderNotices.class);
 
     private final ShardReplication replication;
@@ -140,7 +141,8 @@ final class LeaderNotices {
                 }
             }
             repeat(laterAwake, AWAKE_RETRY_NS);
-            repeat(laterDormant, DORMANT_RETRY_NS);
+            // a node that has just started takes seconds to find many logs
+            repeat(laterDormant, DORMANT_RETRY_NS + laterDormant.size() * RETRY_PER_NOTICE_NS);
         }
 
         /// The follower may join the ISR if the leader's log has not been open since the notice.

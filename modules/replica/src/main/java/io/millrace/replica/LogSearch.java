@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class LogSearch {
 
     /// A log that a client waits for is opened after at most so many.
-    private static final int MAX_BATCH_SLOTS = 100;
+    private static final int MAX_BATCH_SLOTS = 250;
 
     private final LogDirectories directories;
     private final ShardReplication replication;

@@ -137,7 +137,8 @@ final class PartitionLifecycle {
         } else {
             var topic = image.get().topic(slot.id.topicId()).orElseThrow();
             beginDormancy(
-                    slot, new DormantReplica(slot, log, leadership(topic, slot), config(topic), replication, null));
+                    slot,
+                    new DormantReplica(slot, log, leadership(topic, slot), config(topic, slot), replication, null));
         }
     }
 
@@ -197,7 +198,7 @@ final class PartitionLifecycle {
         var request = new LogRequest(
                 slot.name(),
                 slot.id.topicId(),
-                config(topic.get()).log(),
+                config(topic.get(), slot).log(),
                 Objects.requireNonNullElse(slot.earlierRecords, leadership.earlierRecords()),
                 loop);
         var placement = new LogDirectories.Placement(
@@ -254,7 +255,7 @@ final class PartitionLifecycle {
         if (slot.dormant != null && !slot.dormant.leadership().isSingleReplica())
             log.checkpointHighWatermark(slot.dormant.highWatermark());
         var partition = new Partition(
-                slot.id, slot.topic, log, leadership(topic, slot), config(topic), replication, slot.metrics);
+                slot.id, slot.topic, log, leadership(topic, slot), config(topic, slot), replication, slot.metrics);
         slot.metrics.registerSize(slot.id.index(), partition.metrics()::sizeBytes);
         slot.earlierRecords = null;
         partitions.onOpened(slot, partition);
@@ -439,7 +440,7 @@ final class PartitionLifecycle {
         return PartitionLeadership.of(context, image.get(), topic, slot.id.index());
     }
 
-    private TopicConfig config(Topic topic) {
-        return latestConfig.get(image.get(), topic.name());
+    private TopicConfig config(Topic topic, PartitionSlot slot) {
+        return slot.dormant != null ? slot.dormant.config() : latestConfig.get(image.get(), topic.name());
     }
 }

@@ -157,7 +157,7 @@ public record BrokerRuntime(
             delays.onMetadataUpdate(shard);
             if (tiering != null) tiering.onMetadataUpdate(shard, before);
             links.onMetadataUpdate(shard, before);
-            deadLetterScans.of(shard).onMetadataUpdate();
+            deadLetterScans.of(shard).onMetadataUpdate(before);
         });
         PartitionTasks.startRetention(shards, config.retentionCheckInterval());
         PartitionTasks.startIdleFlush(shards);

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// after a failover the next coordinator knows of everything because of which records were deleted. Without an
 /// answer, nothing is deleted.
 ///
-/// One instance for the node. It works on the loop of the first shard, and does nothing while no topic has the
+/// One instance for the node. It works on the loop of the first shard, and ends its rounds while no topic has the
 /// setting.
 public final class ConsumerRetention {
 
@@ -79,8 +79,9 @@ public final class ConsumerRetention {
     /// Called on the loop of each shard after it has applied a new metadata image.
     public void onMetadataUpdate(Shard updated) {
         if (updated != shard || isActive || isClosed) return;
-        isActive = !ConsumedTopic.find(shard.image(), nodeId).isEmpty();
-        if (isActive) scheduleRound();
+        // the round looks for such topics, so that not every image has all topics searched
+        isActive = true;
+        scheduleRound();
     }
 
     /// Called on the loop of each shard when the node shuts down.

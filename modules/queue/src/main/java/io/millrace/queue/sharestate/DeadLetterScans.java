@@ -21,6 +21,7 @@ import io.millrace.request.FileTaskRunner;
 import io.millrace.request.RecordRangeReader;
 import io.millrace.request.RecordRangeReader.Chunk;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
@@ -60,14 +61,28 @@ public final class DeadLetterScans {
     }
 
     /// Called after the shard has applied a new metadata image.
-    public void onMetadataUpdate() {
+    public void onMetadataUpdate(ClusterImage before) {
         var image = shard.image();
         if (!image.level().includes(ClusterLevel.PROVENANCE)) return;
-        for (var resource : image.configuredResources()) {
+        for (var resource : changedSince(before)) {
             if (!isDeadLetterTopic(image, resource)) continue;
             for (var id : shards.partitionsOf(shard, resource.name())) if (isDue(id)) pending.add(id);
         }
         if (!isRunning) scanNext();
+    }
+
+    /// The topics whose partitions may have become due.
+    private Collection<ConfigResource> changedSince(ClusterImage before) {
+        var image = shard.image();
+        var delta = image.deltaSince(before);
+        if (delta.levelChanged()
+                || !image.links().equals(before.links())
+                || !image.provenance().equals(before.provenance())) return image.configuredResources();
+        var changed = new ArrayList<>(delta.configs());
+        delta.changed()
+                .forEach(topic -> changed.add(ConfigResource.topic(topic.now().name())));
+        delta.created().forEach(topic -> changed.add(ConfigResource.topic(topic.name())));
+        return changed;
     }
 
     private boolean isDue(PartitionId id) {
