@@ -324,7 +324,7 @@ public final class ServerSettings {
     /// Not a Kafka setting.
     public static final ConfigKey<Duration> PARTITION_IDLE = ConfigKey.ofMillis(
                     "partition.idle.ms", Duration.ofSeconds(10))
-            .allow(v -> v.toMillis() >= -1, "0 or more milliseconds, or -1")
+            .allow(v -> v.toMillis() >= -1, "-1, or 0 or more milliseconds")
             .doc("A partition without traffic for this long goes dormant: its log is closed until it is needed."
                     + " With -1, the node keeps all its logs open.");
 

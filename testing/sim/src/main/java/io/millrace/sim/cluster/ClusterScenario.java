@@ -53,7 +53,6 @@ public enum ClusterScenario {
     /// Of five nodes, one or two are only controllers, and two are only brokers.
     ROLES,
 
-
     /// Thirty nodes balance themselves. Most are no voters, and the quorum computes on other threads than its loop.
     LARGE;
 
