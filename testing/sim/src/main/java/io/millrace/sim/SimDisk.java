@@ -46,6 +46,7 @@ public final class SimDisk implements Disk {
     private Runnable duringSync = () -> {};
     private boolean isTraced;
     private long capacityBytes = NEVER;
+    private final Set<Path> forbiddenFiles = new HashSet<>();
     private boolean hasTooManyOpenFiles;
     private boolean reportsDiskFull;
     private long changeCount;
@@ -83,6 +84,11 @@ public final class SimDisk implements Disk {
         return changeCount;
     }
 
+    /// Takes away the permission to open a file.
+    public void forbid(Path file) {
+        forbiddenFiles.add(file);
+    }
+
     /// Adds a fault.
     public void addFault(SimDiskFault fault) {
         faults.add(fault);
@@ -95,6 +101,7 @@ public final class SimDisk implements Disk {
 
     private void ensureMayOpen(Path path) throws IOException {
         if (hasTooManyOpenFiles) throw new TransientDiskException(path + ": Too many open files");
+        if (forbiddenFiles.contains(path)) throw new TransientDiskException(path + ": Permission denied");
     }
 
     /// Removes all faults and the capacity limit.

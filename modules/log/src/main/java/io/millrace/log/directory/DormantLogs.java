@@ -84,7 +84,8 @@ public final class DormantLogs {
         return logDir.path().resolve(name.directoryName());
     }
 
-    /// A hash of the names in a partition directory, and of the sizes and modification times of its segments.
+    /// A hash of the names in a partition directory, and of the sizes and modification times of its segments. It
+    /// opens the segments, so a replica that may not read its records does not count as in sync.
     private long fingerprint(Uuid topicId, Path dir) throws IOException {
         var disk = logDir.disk();
         long hash = topicId.getMostSignificantBits() ^ topicId.getLeastSignificantBits();
@@ -92,8 +93,10 @@ public final class DormantLogs {
             if (file.endsWith(LogFileNames.DELETED_SUFFIX) || file.startsWith(LogFileNames.APPEND_TIME_CHECKPOINT))
                 continue;
             hash = RunningChecksum.add(hash, file.hashCode(), file.length());
-            if (file.endsWith(LogFileNames.LOG_SUFFIX))
-                hash = RunningChecksum.add(hash, disk.sizeBytes(dir.resolve(file)), disk.modifiedMs(dir.resolve(file)));
+            if (!file.endsWith(LogFileNames.LOG_SUFFIX)) continue;
+            try (var segment = disk.openToRead(dir.resolve(file))) {
+                hash = RunningChecksum.add(hash, segment.sizeBytes(), disk.modifiedMs(dir.resolve(file)));
+            }
         }
         return hash;
     }

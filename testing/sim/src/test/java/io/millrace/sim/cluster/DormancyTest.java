@@ -34,6 +34,7 @@ class DormancyTest {
 
     private static final String TOPIC = "orders";
     private static final Path DIR = ClusterNode.DATA_DIR.resolve(TOPIC + "-0");
+    private static final Path SEGMENT = LogFileNames.of(DIR, 0, LogFileNames.LOG_SUFFIX);
 
     private final TestSites sites = new TestSites(1);
     private final TestSite cluster =
@@ -150,14 +151,36 @@ class DormancyTest {
     void aLeaderThatHasLostItsFilesWhileDormantUsesNoOffsetAgain() throws IOException {
         createDormant();
         int old = leader();
-        var disk = site.host(old).disk();
-        for (var file : disk.filesBelow(DIR)) disk.delete(file);
-        disk.delete(DIR);
+        deleteDirectory(old);
 
         assertEquals(List.of("a", "b"), cluster.read(TOPIC, 0));
 
         assertEquals(2, cluster.write(TOPIC, 0, "c"));
         sites.until("the replica is restored", () -> records(leader()).equals(records(old)));
+    }
+
+    @Test
+    void aDormantLogThatAllNodesHaveLostIsNotTakenForEmpty() throws IOException {
+        createDormant();
+        cluster.killAll();
+        for (int node = 1; node <= 3; node++) deleteDirectory(node);
+
+        cluster.restart();
+
+        assertEquals(2, cluster.endOffset(TOPIC, 0));
+    }
+
+    @Test
+    void aReplicaThatCannotReadItsSegmentDoesNotRejoin() {
+        createDormant();
+        int follower = leader() % 3 + 1;
+        cluster.kill(follower);
+        site.host(follower).disk().forbid(SEGMENT);
+
+        cluster.restart();
+        sites.runFor(5_000);
+
+        assertFalse(cluster.partition(TOPIC, 0).inSync().contains(follower));
     }
 
     @Test
@@ -249,7 +272,7 @@ class DormancyTest {
         int follower = leader() % 3 + 1;
         var intact = records(follower);
 
-        site.host(follower).disk().flipBit(LogFileNames.of(DIR, 0, LogFileNames.LOG_SUFFIX), 65, 1);
+        site.host(follower).disk().flipBit(SEGMENT, 65, 1);
 
         assertNotEquals(intact, records(follower));
         sites.untilEquals(intact, () -> records(follower));
@@ -279,6 +302,12 @@ class DormancyTest {
         sites.until(
                 "it is out of sync", () -> !cluster.partition(TOPIC, 0).inSync().contains(node));
         cluster.restart();
+    }
+
+    private void deleteDirectory(int node) throws IOException {
+        var disk = site.host(node).disk();
+        for (var file : disk.filesBelow(DIR)) disk.delete(file);
+        disk.delete(DIR);
     }
 
     /// The bytes of all segments on a node.
