@@ -56,7 +56,10 @@ public final class IdleLog {
     public boolean flush(boolean mayOmitDerived) {
         long end = tail.writtenEnd();
         var segments = components.segments();
-        if (!mayOmitDerived || !components.segmentCheckpoint().isUnneeded(segments.all()))
+        // a summary can stand in for the epoch file only if there is one epoch
+        boolean hasOneEpoch = log.startOffset() >= end
+                || log.epochs().epochOf(log.startOffset()) == log.epochs().epochOf(end - 1);
+        if (!mayOmitDerived || !hasOneEpoch || !components.segmentCheckpoint().isUnneeded(segments.all()))
             return flushScheduler.flushIdleLog(end);
         if (backgroundSync.recoveryPoint() < end && !backgroundSync.isBusy())
             backgroundSync.requestBatchedSync(

@@ -140,7 +140,7 @@ public final class LogLifecycle {
         if (summary.oldest().isClosed())
             components.appendTimes().writeNow(components.segments().all());
         tail.onDormant();
-        components.partitionDir().checkpoints().onDormant(log.name(), fingerprint, summary);
+        components.partitionDir().checkpoints().onDormant(log.name(), log.topicId(), fingerprint, summary);
         finishClosing();
     }
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -157,6 +158,12 @@ public final class OffsetCheckpoints {
         if (recoveryPoints.put(name, offset)) writeSoon();
     }
 
+    /// For a log whose files are lost. Its durable offset stays.
+    public synchronized void forgetRecoveryPoint(PartitionName name) {
+        setDurablePoint(name, durablePoint(name));
+        setRecoveryPoint(name, 0);
+    }
+
     public synchronized void setDurablePoint(PartitionName name, long offset) {
         if (durablePoints.put(name, offset)) writeSoon();
     }
@@ -171,10 +178,10 @@ public final class OffsetCheckpoints {
     }
 
     /// A flushed log has gone dormant: moves its offsets to the [DormantCheckpoint] with the next write.
-    public synchronized void onDormant(PartitionName name, long fingerprint, LogSummary summary) {
+    public synchronized void onDormant(PartitionName name, Uuid topicId, long fingerprint, LogSummary summary) {
         durablePoints.put(name, summary.offsets().end());
         var offsets = files.stream().mapToLong(file -> file.find(name)).toArray();
-        dormant.put(name, new DormantEntry(offsets, fingerprint, summary));
+        dormant.put(name, new DormantEntry(offsets, topicId, fingerprint, summary));
         writeSoon();
     }
 
@@ -182,6 +189,12 @@ public final class OffsetCheckpoints {
     public synchronized @Nullable DormantEntry dormantEntry(PartitionName name) {
         for (var file : files) if (file.hasLine(name)) return null;
         return dormant.find(name);
+    }
+
+    /// Whether the offsets of a partition are certainly of this topic. That is known once its log has been dormant.
+    public synchronized boolean hasOffsetsOf(Uuid topicId, PartitionName name) {
+        var entry = dormant.find(name);
+        return entry != null && entry.isOf(topicId);
     }
 
     /// Whether there is any offset of a partition.

@@ -130,12 +130,13 @@ public final class WalReplay {
         points.setDurablePoint(name, state.durableEnd(points.durablePoint(name)));
     }
 
-    /// Whether the log was flushed and went dormant after all its entries.
+    /// Whether the log was flushed and went dormant after all its entries, and still has its directory.
     private boolean isDormant(WalPartition partition, WalPartitionState state) {
         var entry = logDir.checkpoints().dormantEntry(partition.name());
         return entry != null
                 && state.unfinishedTruncation() == null
-                && state.durableEnd(0) == entry.summary().offsets().end();
+                && state.durableEnd(0) == entry.summary().offsets().end()
+                && logDir.disk().exists(partitionDir(partition));
     }
 
     /// Whether the entries of a partition are needed: not if its directory belongs to a later topic of the same

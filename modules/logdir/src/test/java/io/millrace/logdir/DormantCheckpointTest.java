@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,7 @@ class DormantCheckpointTest {
     private void goDormant(long startOffset) throws IOException {
         checkpoints.setStartOffset(ORDERS, startOffset);
         checkpoints.setRecoveryPoint(ORDERS, 7);
-        checkpoints.onDormant(ORDERS, 42, SUMMARY);
+        checkpoints.onDormant(ORDERS, Uuid.ONE_UUID, 42, SUMMARY);
         checkpoints.write();
     }
 
@@ -91,7 +92,7 @@ class DormantCheckpointTest {
     @Test
     void anOffsetThatChangesBeforeTheWriteIsKept() throws IOException {
         checkpoints.setStartOffset(ORDERS, 3);
-        checkpoints.onDormant(ORDERS, 42, SUMMARY);
+        checkpoints.onDormant(ORDERS, Uuid.ONE_UUID, 42, SUMMARY);
         checkpoints.setStartOffset(ORDERS, 6);
         checkpoints.write();
         open();

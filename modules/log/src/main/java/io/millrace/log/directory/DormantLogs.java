@@ -1,10 +1,9 @@
 package io.millrace.log.directory;
 
 import io.millrace.log.Log;
-import io.millrace.log.index.RunningChecksum;
+import io.millrace.log.recovery.PartitionFingerprint;
 import io.millrace.log.scrub.LogScrubber;
 import io.millrace.logdir.LogDirContext;
-import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.LogSummary;
 import io.millrace.logdir.PartitionName;
 import io.millrace.logdir.PostponedReplay;
@@ -12,8 +11,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Closes the logs of one log directory that go dormant, and recognises them after a start. Any thread; the methods
 /// block.
@@ -25,8 +22,6 @@ public final class DormantLogs {
 
     /// A crash sets the uptime back by less than this.
     private static final long MAX_LOST_UPTIME_MS = 60_000;
-
-    private static final Logger LOG = LoggerFactory.getLogger(DormantLogs.class);
 
     private final LogDirContext logDir;
     private final LogRegistry registry;
@@ -42,7 +37,7 @@ public final class DormantLogs {
 
     /// Closes a flushed log, in [LogDirectory#runBlocking].
     public void close(Log log, LogSummary summary) throws IOException {
-        log.lifecycle().closeAsDormant(summary, fingerprint(log.topicId(), log.dir()));
+        log.lifecycle().closeAsDormant(summary, PartitionFingerprint.of(logDir.disk(), log.dir()));
         onDormant(log.name(), summary);
     }
 
@@ -53,12 +48,7 @@ public final class DormantLogs {
         if (entry == null || logDir.health().failure() != null || isInUse(topicId, name)) return null;
         // the deadlines of the summary would come far too late if the uptime has begun anew
         if (entry.summary().lastAppendMs() > logDir.uptimeClock().nowMs() + MAX_LOST_UPTIME_MS) return null;
-        try {
-            if (fingerprint(topicId, pathOf(name)) != entry.fingerprint()) return null;
-        } catch (IOException e) {
-            LOG.debug("{} cannot be compared with its summary; opening it reports the reason", name, e);
-            return null;
-        }
+        if (!entry.isOf(topicId) || !PartitionFingerprint.matches(entry, logDir.disk(), pathOf(name))) return null;
         opener.onFoundDormant(name);
         onDormant(name, entry.summary());
         return entry.summary();
@@ -82,22 +72,5 @@ public final class DormantLogs {
 
     private Path pathOf(PartitionName name) {
         return logDir.path().resolve(name.directoryName());
-    }
-
-    /// A hash of the names in a partition directory, and of the sizes and modification times of its segments. It
-    /// opens the segments, so a replica that may not read its records does not count as in sync.
-    private long fingerprint(Uuid topicId, Path dir) throws IOException {
-        var disk = logDir.disk();
-        long hash = topicId.getMostSignificantBits() ^ topicId.getLeastSignificantBits();
-        for (var file : disk.list(dir)) {
-            if (file.endsWith(LogFileNames.DELETED_SUFFIX) || file.startsWith(LogFileNames.APPEND_TIME_CHECKPOINT))
-                continue;
-            hash = RunningChecksum.add(hash, file.hashCode(), file.length());
-            if (!file.endsWith(LogFileNames.LOG_SUFFIX)) continue;
-            try (var segment = disk.openToRead(dir.resolve(file))) {
-                hash = RunningChecksum.add(hash, segment.sizeBytes(), disk.modifiedMs(dir.resolve(file)));
-            }
-        }
-        return hash;
     }
 }

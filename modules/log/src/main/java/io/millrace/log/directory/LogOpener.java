@@ -242,6 +242,12 @@ final class LogOpener {
             logDir.checkpoints().writeIfInFiles(List.of(request.name()));
             return;
         }
+        if (request.earlier() == EarlierRecords.POSSIBLE
+                && logDir.checkpoints().hasOffsetsOf(request.topicId(), request.name())) {
+            // lost too: the write-ahead log restores what it still has, and recovery quarantines the rest
+            logDir.checkpoints().forgetRecoveryPoint(request.name());
+            return;
+        }
         var partition = new WalPartition(request.topicId(), request.name());
         logDir.checkpoints().removeAndWrite(List.of(partition.name()));
         groupCommit.completeEarlierDeletion(partition);

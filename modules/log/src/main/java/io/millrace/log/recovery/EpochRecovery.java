@@ -5,6 +5,7 @@ import io.millrace.log.EpochHistory;
 import io.millrace.log.SegmentCheckpoint;
 import io.millrace.log.segment.BatchHeaderReplay;
 import io.millrace.log.segment.Segment;
+import io.millrace.logdir.DormantEntry;
 import io.millrace.logdir.LogFileNames;
 import io.millrace.logdir.PartitionDir;
 import io.millrace.model.OffsetRange;
@@ -21,6 +22,7 @@ final class EpochRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(EpochRecovery.class);
 
     private final PartitionDir partitionDir;
+    private final @Nullable DormantEntry dormant;
     private EpochHistory epochs = new EpochHistory();
     /// What the file has.
     private EpochHistory stored = new EpochHistory();
@@ -30,6 +32,7 @@ final class EpochRecovery {
 
     EpochRecovery(PartitionDir partitionDir) {
         this.partitionDir = partitionDir;
+        this.dormant = partitionDir.checkpoints().dormantEntry(partitionDir.name());
     }
 
     /// What has been restored so far.
@@ -73,8 +76,22 @@ final class EpochRecovery {
     /// first batches.
     void add(Segment segment, RecordBatch batch) {
         long start = Math.max(end, segment.baseOffset());
-        if (batch.partitionLeaderEpoch() >= 0) epochs.assign(batch.partitionLeaderEpoch(), start);
+        int epoch = epochOf(batch);
+        if (epoch >= 0) epochs.assign(epoch, start);
         end = batch.endOffset();
+    }
+
+    /// The checksum of a batch does not cover its epoch. A small dormant log with one epoch has no epoch file, so its
+    /// summary corrects a damaged value.
+    private int epochOf(RecordBatch batch) {
+        int epoch = batch.partitionLeaderEpoch();
+        if (dormant == null) return epoch;
+        var summary = dormant.summary();
+        boolean isDamaged = epoch != summary.lastEpoch()
+                && summary.firstEpoch() == summary.lastEpoch()
+                && summary.offsets().contains(batch.baseOffset())
+                && PartitionFingerprint.matches(dormant, partitionDir.disk(), partitionDir.path());
+        return isDamaged ? summary.lastEpoch() : epoch;
     }
 
     /// The next batch to add is the first one at or after `offset`.

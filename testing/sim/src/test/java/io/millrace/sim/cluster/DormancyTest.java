@@ -171,6 +171,44 @@ class DormancyTest {
     }
 
     @Test
+    void theOnlyReplicaGetsBackFromTheWriteAheadLogWhatItHasLost() throws IOException {
+        int node = createSingleReplica();
+        cluster.kill(node);
+        deleteDirectory(node);
+
+        cluster.restart();
+
+        assertEquals(List.of("a"), cluster.read(TOPIC, 0));
+    }
+
+    @Test
+    void theOnlyReplicaUsesNoLostOffsetAgain() throws IOException {
+        int node = createSingleReplica();
+        cluster.kill(node);
+        cluster.restart();
+        cluster.createTopic("other", 1);
+        cluster.write("other", 0, "replaces the write-ahead log");
+        cluster.kill(node);
+        deleteDirectory(node);
+
+        cluster.restart();
+
+        assertEquals(1, cluster.write(TOPIC, 0, "b"));
+    }
+
+    @Test
+    void aFlippedBitInAnEpochIsNoConflict() throws IOException {
+        createDormant();
+        var disk = site.host(leader() % 3 + 1).disk();
+        disk.flipBit(SEGMENT, disk.sizeBytes(SEGMENT) / 2 + 15, 6); // of the second batch
+
+        assertEquals(2, cluster.write(TOPIC, 0, "c"));
+
+        awaitDormant();
+        assertEquals(0, cluster.partition(TOPIC, 0).partitionEpoch());
+    }
+
+    @Test
     void aReplicaThatCannotReadItsSegmentDoesNotRejoin() {
         createDormant();
         int follower = leader() % 3 + 1;
@@ -283,6 +321,15 @@ class DormancyTest {
         cluster.write(TOPIC, 0, "a");
         cluster.write(TOPIC, 0, "b");
         awaitDormant();
+    }
+
+    /// Returns its node.
+    private int createSingleReplica() {
+        sites.ok(cluster.admin.createTopic(TOPIC, 1, 1, Map.of()));
+        cluster.write(TOPIC, 0, "a");
+        sites.until("it is dormant", () -> replica(leader()) instanceof DormantReplica);
+        sites.runFor(2_000);
+        return leader();
     }
 
     /// Also waits for the checkpoints.
