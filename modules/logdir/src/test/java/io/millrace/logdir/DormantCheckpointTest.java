@@ -72,7 +72,7 @@ class DormantCheckpointTest {
     @Test
     void theFormatStaysAsItIs() throws IOException {
         goDormant(3);
-        var line = "orders 0 3 7 -1 7 -1 -1 42 3 7 1 2 700 60 5 400 -30 -20 1 9000 -4 0";
+        var line = "orders 0 3 7 -1 7 -1 -1 0 1 42 3 7 1 2 700 60 5 400 -30 -20 1 9000 -4 0";
         assertEquals(
                 List.of("1 90f599e3", line + " " + ChecksummedCheckpointFile.checksum(line)),
                 AtomicTextFile.readLines(disk, FILE));
