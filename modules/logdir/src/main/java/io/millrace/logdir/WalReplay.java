@@ -134,6 +134,7 @@ public final class WalReplay {
     private boolean isDormant(WalPartition partition, WalPartitionState state) {
         var entry = logDir.checkpoints().dormantEntry(partition.name());
         return entry != null
+                && entry.isOf(partition.topicId())
                 && state.unfinishedTruncation() == null
                 && state.durableEnd(0) == entry.summary().offsets().end()
                 && logDir.disk().exists(partitionDir(partition));
