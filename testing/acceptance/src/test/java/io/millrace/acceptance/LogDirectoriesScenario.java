@@ -58,7 +58,7 @@ class LogDirectoriesScenario {
         var disk = first.resolveSibling(second.getFileName() + "-disk");
         var mountPoint = first.resolveSibling(second.getFileName() + "-mount-point");
         try (var broker = BrokerProcess.start(Map.of("log.dirs", first + "," + second))) {
-            TestTopics.create(broker, "before", 4);
+            produceToEach(broker, TestTopics.create(broker, "before", 4), 4);
             broker.terminate();
             Files.move(second, disk);
             Files.createDirectory(second);
@@ -85,6 +85,17 @@ class LogDirectoriesScenario {
 
     private static String get(BrokerProcess broker, String path) {
         return HttpApi.of(broker).send("GET", path, "").json().toString();
+    }
+
+    /// A partition is on no disk before its first record.
+    private static void produceToEach(BrokerProcess broker, String topic, int partitions) {
+        for (int i = 0; i < partitions; i++)
+            HttpApi.of(broker)
+                    .expect(
+                            201,
+                            "POST",
+                            "topics/" + topic + "/messages",
+                            "{\"value\": 1, \"partition\": %d}".formatted(i));
     }
 
     private static void produce(BrokerProcess broker, String topic) {
