@@ -70,7 +70,7 @@ class HttpWriteScenario {
             cluster.kill9(1);
             assertEquals(response, write(atAnotherNode, 207, MESSAGES));
             assertEquals(List.of("1", "2", "3", "4"), values(atAnotherNode));
-            onlyTheJobOfTheLostLeaderComesAgain(cluster, jobs);
+            receiptsOutliveTheirNodeAndLeader(cluster, jobs);
 
             cluster.restart(1);
             awaitHealthy(HttpApi.of(cluster, 2));
@@ -100,16 +100,14 @@ class HttpWriteScenario {
         }
         jobs.sort(Comparator.comparing(job -> job.at("/value").asText()));
         assertEquals(List.of("of node 1", "of node 2", "of node 3"), HttpWorker.values(jobs));
+        // a lock is stored shortly after the delivery, but before the response to a renewal
+        worker.acknowledgeAll(200, "renew", jobs);
         return jobs;
     }
 
-    /// Receipts outlive the node that has returned them, but not the leader.
-    private static void onlyTheJobOfTheLostLeaderComesAgain(DevCluster cluster, List<JsonNode> jobs) {
+    private static void receiptsOutliveTheirNodeAndLeader(DevCluster cluster, List<JsonNode> jobs) {
         var worker = new HttpWorker(HttpApi.of(cluster, 2), "jobs", "jobs");
-        assertEquals(List.of(409, 200, 200), worker.acknowledgeAll(207, "accept", jobs));
-        var again = worker.receiveOne("");
-        assertEquals("of node 1", again.at("/value").asText());
-        new HttpWorker(HttpApi.of(cluster, 3), "jobs", "jobs").acknowledge(200, "accept", again, "");
+        assertEquals(List.of(200, 200, 200), worker.acknowledgeAll(200, "accept", jobs));
         worker.awaitNoLag();
     }
 
