@@ -237,7 +237,9 @@ final class LocalController {
                                 .map(LocalController::entryOf)
                                 .toList())
                 .thenAccept(entries -> {
-                    entries.reversed().forEach(term.undecided()::addFirst);
+                    // the entries of an attempt that was given up may have been committed meanwhile
+                    if (lastCommittedEntry.term() != term.number())
+                        entries.reversed().forEach(term.undecided()::addFirst);
                     term.setDeciding(false);
                     decideNext();
                 });
