@@ -394,6 +394,6 @@ final class GroupLagMonitor {
     private void warnAboutSkipped() {
         if (skipped == 0 || hasWarned) return;
         hasWarned = true;
-        LOG.warn("this node has room for {} series of lags: further groups have no lag metrics", metrics.maxSeries());
+        LOG.warn("the limit of {} lag series is reached: further groups have no lag metrics", metrics.maxSeries());
     }
 }
